@@ -27,7 +27,7 @@ public sealed partial class RaftGroup
         => ReferenceEquals(_leadership, leadership) && !leadership.Lost.IsCancellationRequested;
 
     private bool MayLead()
-        => _node.MayLead() && !_node.MustStepDown(Log.Members) && !Log.IsStalled && !_state.IsDamaged;
+        => _node.Fitness.MayLead && !_node.Fitness.MustStepDown(Log.Members) && !Log.IsStalled && !_state.IsDamaged;
 
     private async Task<EngineRun> StartEngineAsync(CancellationToken token)
     {
@@ -45,8 +45,7 @@ public sealed partial class RaftGroup
             Time = _node.Time,
             Events = _node.Events,
             MayLead = MayLead,
-            MustStepDown = () => _node.MustStepDown(Log.Members),
-            PausesFollower = _node.PausesFollower,
+            Fitness = _node.Fitness,
             Folder = EngineFolder,
         };
         return _engine = await EngineRun.StartAsync(parts, token);

@@ -1,5 +1,6 @@
 using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Logs;
+using DynaCluster.Consensus.Replication;
 using DynaCluster.Consensus.Snapshots;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -12,15 +13,7 @@ namespace DynaCluster.Consensus;
 /// none.</param>
 public sealed record RaftNode(NodeLog Log, PeerLinks Links, TimeProvider Time, SnapshotStore? Snapshots = null)
 {
-    /// <summary>Returns false if this node declines leadership as long as another voter can lead.</summary>
-    public Func<bool> MayLead { get; init; } = static () => true;
-
-    /// <summary>Whether this node must not lead these voters at all. A leader stops at once, because a transfer would
-    /// wait for its disk.</summary>
-    public Func<Membership, bool> MustStepDown { get; init; } = static _ => false;
-
-    /// <summary>Whether a leader should withhold entries from a replica while the other voters commit them.</summary>
-    public Func<ulong, bool> PausesFollower { get; init; } = static _ => false;
+    public required ILeaderFitness Fitness { get; init; }
 
     public ILogger Events { get; init; } = NullLogger.Instance;
 }

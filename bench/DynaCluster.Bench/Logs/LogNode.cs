@@ -77,7 +77,7 @@ internal sealed class LogNode(string folder, int node, int groups, bool tcp)
             new FlushLimits { TotalBytesMax = resources.WriteBufferBytes }, FreeSpace.Unlimited, TimeProvider.System,
             TaskScheduler.Default, static fault => ProcessEnd.Now("a state could not be flushed", fault));
         flusher.Start();
-        RaftNode raft = new(_log, _links!, TimeProvider.System); // opened before
+        RaftNode raft = new(_log, _links!, TimeProvider.System) { Fitness = new AlwaysFit() }; // opened before
         for (uint group = 0; group < groups; group++)
         {
             Membership voters = new([.. Enumerable.Range(1, Nodes).Select(n => ReplicaOf(group, n))]);
@@ -142,5 +142,14 @@ internal sealed class LogNode(string folder, int node, int groups, bool tcp)
             _mark.Allocated - before.Allocated, _partitions.Sum(static p => p.Changes),
         ];
         return string.Join(' ', values.Select(static v => v.ToString("R", CultureInfo.InvariantCulture)));
+    }
+
+    private sealed class AlwaysFit : ILeaderFitness
+    {
+        public bool MayLead => true;
+
+        public bool MustStepDown(Membership members) => false;
+
+        public bool PausesFollower(ulong replica) => false;
     }
 }

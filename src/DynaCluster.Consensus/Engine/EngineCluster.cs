@@ -159,7 +159,8 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
         }
 
         TimeSpan withoutLeader = parts.Time.GetElapsedTime(Volatile.Read(ref _leaderSeenAt));
-        if (parts.MustStepDown() || (!parts.MayLead() && withoutLeader < parts.Timing.Deference))
+        if (parts.Fitness.MustStepDown(parts.Log.Members)
+            || (!parts.MayLead() && withoutLeader < parts.Timing.Deference))
         {
             return false;
         }
@@ -200,7 +201,7 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
             return new TermAnswer(true, term, 0); // the member is about to leave the engine's list
         }
 
-        if (parts.MustStepDown())
+        if (parts.Fitness.MustStepDown(parts.Log.Members))
         {
             return null; // a round without a majority ends the leadership
         }

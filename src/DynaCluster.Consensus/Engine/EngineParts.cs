@@ -1,5 +1,6 @@
 using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Logs;
+using DynaCluster.Consensus.Replication;
 using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Consensus.Engine;
@@ -17,14 +18,9 @@ internal sealed class EngineParts
 
     public required ILogger Events { get; init; }
 
-    /// <inheritdoc cref="RaftNode.MayLead"/>
     public required Func<bool> MayLead { get; init; }
 
-    /// <inheritdoc cref="RaftNode.MustStepDown"/>
-    public Func<bool> MustStepDown { get; init; } = static () => false;
-
-    /// <inheritdoc cref="RaftNode.PausesFollower"/>
-    public Func<ulong, bool> PausesFollower { get; init; } = static _ => false;
+    public required ILeaderFitness Fitness { get; init; }
 
     /// <summary>The directory for the engine's own, unused log files.</summary>
     public required string Folder { get; init; }

@@ -141,7 +141,7 @@ internal sealed class EngineRun : IAsyncDisposable
 
     private void Replicate(long term)
     {
-        FollowerPause pause = new(_parts.Log, SendAsync, _parts.PausesFollower, _parts.Time);
+        FollowerPause pause = new(_parts.Log, SendAsync, _parts.Fitness.PausesFollower, _parts.Time);
         var replicator = new Replicator(_parts.Log, term, pause.SendAsync, _parts.Time)
         {
             Failed = fault => _parts.Events.LogReplicationFailed(fault, _parts.Log.Identity.Group, term),

@@ -63,7 +63,7 @@ public sealed class NodeClock(TimeProvider time, TimeSpan offsetMax, TimeSpan de
         return !IsAgreed(wall, isAlone) ? null : delayed < wall ? delayed : wall;
     }
 
-    internal bool PostponesDeletions(bool isAlone)
+    public bool PostponesDeletions(bool isAlone)
         => time.GetUtcNow() is var wall && !(IsAgreed(wall, isAlone) && IsNear(_forDeletions.GetUtcNow(), wall));
 
     internal bool IsTrusted(bool isAlone) => time.GetUtcNow() is var wall && wall >= s_clockTimeMin

@@ -20,13 +20,14 @@ internal sealed class AdminService(AdminServiceParts parts) : Protocol.Admin.Adm
     private const int UtcOffsetMinutesMax = 14 * 60;
 
     private readonly TransactionAdmin _transactions = new(parts.View, parts.Cluster, parts.Events);
-    private readonly ClusterSurvey _survey = new(parts.Identity, parts.View, parts.Clients, parts.Heard);
+    private readonly ClusterSurvey _survey =
+        new(parts.Identity, parts.View, parts.Clients, parts.Node.Member.Fitness.Heard);
 
     public override async Task<ClusterStatusResponse> ClusterStatus(
         ClusterStatusRequest request, ServerCallContext context)
     {
         ClusterStatusResponse status = await _survey.TakeAsync(context.CancellationToken);
-        status.Doubts.Add(ClusterDoubts.Of(parts.Guard.Doubt, parts.View.Current));
+        status.Doubts.Add(ClusterDoubts.Of(parts.Node.Member.Guard.Doubt, parts.View.Current));
         DataSafety safety = DataSafety.Of(status);
         int offset = Math.Clamp(request.UtcOffsetMinutes, -UtcOffsetMinutesMax, UtcOffsetMinutesMax);
         status.Summary = safety.Tell(parts.Time, TimeSpan.FromMinutes(offset));
@@ -70,7 +71,8 @@ internal sealed class AdminService(AdminServiceParts parts) : Protocol.Admin.Adm
 
     public override async Task<ConfirmNodeResponse> ConfirmNode(ConfirmNodeRequest request, ServerCallContext context)
     {
-        ConfirmNodeResponse response = await parts.Guard.ConfirmAsync(request.AcceptsLoss, context.CancellationToken);
+        ConfirmNodeResponse response =
+            await parts.Node.Member.Guard.ConfirmAsync(request.AcceptsLoss, context.CancellationToken);
         if (response is { Refusal: "", Outcome: "" } && parts.View.Current.Recovery.TwinTimeline.Length > 0)
         {
             JobResponse changed =
@@ -195,14 +197,7 @@ internal sealed record AdminServiceParts(
     /// <summary>The node was started with authentication on.</summary>
     public bool RequiresCredentials { get; init; }
 
-    public required Func<CancellationToken, Task<ArchiveKeyUse>> SurveyArchiveKeys { get; init; }
-
-    /// <summary>Inspects this node.</summary>
-    public required Func<NodeInspectionRequest, Task<NodeInspection>> InspectAsync { get; init; }
-
-    public required LastHeard Heard { get; init; }
-
-    public required RunGuard Guard { get; init; }
+    public required ClusterNode Node { get; init; }
 
     public required ILogger Events { get; init; }
 

@@ -2,15 +2,18 @@ using System.Diagnostics.Metrics;
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Logs;
+using DynaCluster.Consensus.Replication;
 using DynaCluster.Consensus.Snapshots;
 using DynaCluster.Model;
 using DynaCluster.Model.Files;
 using DynaCluster.Model.Flows;
 using DynaCluster.Model.Quantities;
+using DynaCluster.Node.Control;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Runs;
 using DynaCluster.Storage.Disks;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Folders;
@@ -24,7 +27,7 @@ namespace DynaCluster.Node.Cluster;
 /// <c>groups/N/</c> (each group's state), <c>shelf/</c> (snapshots that other nodes fetch), <c>set-aside/</c> (outvoted
 /// stores), <c>probe</c> (times the disk) and <c>ballast</c> (space that is released when the disk is nearly full).
 /// </summary>
-public sealed class DiskNode : IAsyncDisposable
+public sealed class DiskNode
 {
     /// <summary>The rate at which a node's background checks read.</summary>
     private const long CheckBytesPerSecond = 16 * 1024 * 1024;
@@ -35,89 +38,74 @@ public sealed class DiskNode : IAsyncDisposable
     /// <summary>The id of the node that creates a cluster.</summary>
     public const ulong FounderId = 1;
 
+    private readonly DiskNodeSettings _settings;
     private readonly NodeIdentity _identity;
-    private readonly RocksResources _resources;
-    private readonly SegmentLogStore _store;
-    private readonly NodeLogThread _logThread;
-    private readonly DiskReplicaSupply _supply;
+    private readonly MemberContext _member;
+    private readonly ILoggerFactory _logging;
+    private readonly DiskShares _shares;
     private readonly DiskReserve _reserve;
     private readonly ReadPool _reads;
-    private readonly SetAsideStores _setAside;
-    private readonly TransferThrottle _checks;
+    private readonly RocksResources _resources;
+    private readonly SegmentLogStore _store;
+    private readonly NodeLog _log;
+    private readonly ReplicaFolders _folders;
+    private readonly DiskReplicaSupply _supply;
     private readonly long _occupiedAtStart;
-    private readonly NodeHost? _host;
-    private bool _disposed;
 
-    private DiskNode(DiskNodeSettings settings, DiskNodeParts parts, ILoggerFactory logging, FatalStop fatal)
+    /// <summary>Opens the log, or creates it if the data directory is empty. The member's stop closes it.</summary>
+    /// <exception cref="LogStoreException">The log cannot be used; the message says what to do.</exception>
+    internal DiskNode(DiskNodeSettings settings, NodeIdentity identity, MemberContext member, ILoggerFactory logging)
     {
-        string folder = settings.Folder;
-        _identity = parts.Identity;
-        Guid cluster = _identity.Cluster;
+        (_settings, _identity, _member, _logging) = (settings, identity, member, logging);
+        (string folder, TimeProvider time, ComponentStack opened) = (settings.Folder, settings.Time, member.Components);
         _occupiedAtStart = DiskSpace.MeasureOccupied(folder);
-        var shares = new DiskShares(SpaceFor(folder).Room);
-        _reserve = new DiskReserve(
-            () => SpaceFor(folder), settings.ReserveBytes, BallastOf(settings, shares), settings.Time);
-        Disks = new ClusterDisks(_identity.Node, _reserve, parts.Catalog, settings.Time);
-        WarnIfDiskSpaceIsLow(settings, logging);
+        _shares = new DiskShares(MeasureSpace().Room);
+        _reserve = opened.AddDisposable(new DiskReserve(MeasureSpace, settings.ReserveBytes, CreateBallast(), time));
+        WarnIfDiskSpaceIsLow();
         _reads = ReadPool.For(Environment.ProcessorCount, settings.Memory.HeapBytes);
         LargeReads = ReadPool.ForLargeReads(Environment.ProcessorCount, settings.Memory.HeapBytes);
-        _resources = RocksResources.For(settings.Memory, shares, settings.Keys);
-        _store = SegmentLogStore.Open(
-            Path.Combine(folder, "raftlog"), sync: true, shares.LogSegmentBytes, settings.Keys);
-        NodeLog log = new(_store, fatal) { Time = settings.Time, Timing = settings.Groups.Timing, DiskReads = _reads };
-        _logThread = new NodeLogThread(log);
-        var replicas = new ReplicaFolders(Path.Combine(folder, "groups"), log, _resources, settings.Time)
+        Memory = MemoryBudget.OfProcess(settings.Memory.HeapBytes, time);
+        _resources = opened.AddDisposable(RocksResources.For(settings.Memory, _shares, settings.Keys));
+        _store = opened.AddDisposable(
+            SegmentLogStore.Open(Path.Combine(folder, "raftlog"), sync: true, _shares.LogSegmentBytes, settings.Keys));
+        _log = new NodeLog(_store, member.Fatal) { Time = time, Timing = settings.Groups.Timing, DiskReads = _reads };
+        opened.AddDisposable(new NodeLogThread(_log));
+        _folders = new ReplicaFolders(Path.Combine(folder, "groups"), _log, _resources, time)
         {
-            Installing = group => (group > _identity.DataGroups ? settings.TakingSplitGroup : null)?.Invoke(),
+            Installing = NoteInstalling,
         };
-        _setAside = replicas.SetAside;
-        _checks = new TransferThrottle(CheckBytesPerSecond, settings.Time);
-        Probe = CreateProbe(settings, parts, log, fatal);
-        Links = new PeerLinks(
-            cluster, _identity.Node, settings.Time, logging.CreateLogger<PeerLinks>(), settings.Certificates)
+        Probe = new DiskProbe(
+            () => DiskProbe.SyncAsync(Path.Combine(folder, "probe")), () => _log.CommitAge, time,
+            fault => member.Fatal("The disk probe failed. Restart the node.", fault))
         {
-            Runs = parts.Runs,
+            IsNeeded = () => settings.IsStorage && member.Catalog.Current.Nodes.Count > 1,
         };
-        Transfers = new TransferThrottle(Limits.SnapshotBytesPerSecond, settings.Time);
-        Snapshots = new SnapshotStore(cluster, Path.Combine(folder, "shelf"), settings.Time, Transfers, _reads);
-        var raft = new RaftNode(log, Links, settings.Time, Snapshots)
+        Transfers = new TransferThrottle(Limits.SnapshotBytesPerSecond, time);
+        Snapshots = opened.AddDisposable(
+            new SnapshotStore(identity.Cluster, Path.Combine(folder, "shelf"), time, Transfers, _reads));
+        RunLedger ledger = member.Ledger;
+        Links = opened.Add(new PeerLinks(
+            identity.Cluster, identity.Node, time, logging.CreateLogger<PeerLinks>(), settings.Certificates)
         {
-            MayLead = parts.MayLead,
-            MustStepDown = parts.MustStepDown,
-            PausesFollower = parts.PausesFollower,
-            Events = logging.CreateLogger("DynaCluster.Consensus"),
-        };
-        _supply = new DiskReplicaSupply(cluster, Links.Directory, log, replicas, settings.Time)
+            Runs = new PeerRuns(ledger.Run, node => ledger.Current.Others.Any(record => record.Node == node)),
+        });
+        _supply = opened.AddDisposable(new DiskReplicaSupply(identity.Cluster, Links.Directory, _log, _folders, time)
         {
             Tls = settings.Tls,
-            Run = parts.Runs.Own,
-            Space = _reserve,
-        };
-        Encryption = new DiskEncryption(settings, log, _store, new StoreRebuilder(replicas, settings.Keys, Transfers)
-        {
-            MayRebuild = () => parts.Catalog.Current.MayRebuild(_identity.Node),
+            Run = ledger.Run,
             Space = _reserve,
         });
-        try
+        Encryption = new DiskEncryption(settings, _log, _store, new StoreRebuilder(_folders, settings.Keys, Transfers)
         {
-            _host = new NodeHost(
-                HostSettings(settings, parts, replicas),
-                HostParts(settings, parts, (replicas, raft, shares), logging, fatal));
-            Observe(_host.Metrics.Meter, log, settings.IsStorage);
-            _host.Metrics.ObserveLinks(Links.Counters);
-
-            // Make the directory entry of groups/ durable, because the log may trim entries once they are flushed
-            // there.
-            DurableFile.SyncFolder(folder);
-        }
-        catch
-        {
-            CloseStores();
-            throw;
-        }
+            MayRebuild = () => member.Catalog.Current.MayRebuild(identity.Node),
+            Space = _reserve,
+        });
     }
 
-    public ClusterDisks Disks { get; }
+    public FreeSpace Space => _reserve;
+
+    /// <summary>The memory budget that all requests of the process share.</summary>
+    public MemoryBudget Memory { get; }
 
     /// <summary>The fair queue in which long pages are read and encoded.</summary>
     public ReadScheduler LargeReads { get; }
@@ -134,120 +122,88 @@ public sealed class DiskNode : IAsyncDisposable
     /// <summary>The caller starts and stops it.</summary>
     public DiskProbe Probe { get; }
 
-    public int StoresSetAside => _setAside.Count;
+    public int StoresSetAside => _folders.SetAside.Count;
 
     internal DiskEncryption Encryption { get; }
 
-    public NodeHost Host => _host!; // set by the constructor
-
-    /// <summary>
-    /// Opens the stores in the data directory, or creates them if it is empty. Does not start the node.
-    /// </summary>
-    /// <param name="fatal">Ends the process when a component cannot continue safely.</param>
+    /// <inheritdoc cref="INodeEnvironment.OpenHost"/>
     /// <exception cref="FolderRefusedException">A group's directory cannot be used; the message says what to
     /// do.</exception>
-    /// <exception cref="LogStoreException">The log cannot be used; the message says what to do.</exception>
-    public static DiskNode Open(
-        DiskNodeSettings settings, DiskNodeParts parts, ILoggerFactory logging, FatalStop fatal)
-        => new(settings, parts, logging, fatal);
-
-    /// <inheritdoc cref="NodeHost.StartAsync(CancellationToken)"/>
-    public Task StartAsync(CancellationToken token) => Host.StartAsync(token);
-
-    public async ValueTask DisposeAsync()
+    internal NodeHost OpenHost(ClusterParts cluster, ILeaderFitness fitness)
     {
-        if (!_disposed)
+        RaftNode raft = new(_log, Links, _settings.Time, Snapshots)
         {
-            _disposed = true;
-            await Host.DisposeAsync();
-            _supply.Dispose();
-            await Links.DisposeAsync();
-            Snapshots.Dispose();
-            CloseStores();
+            Fitness = fitness,
+            Events = _logging.CreateLogger("DynaCluster.Consensus"),
+        };
+        NodeHost host = new(HostSettings(), new NodeParts
+        {
+            Cluster = cluster,
+            Storage = new DiskReplicaStorage(
+                _folders, raft, [new TransferThrottle(CheckBytesPerSecond, _settings.Time), Transfers]),
+            Supply = _supply,
+            Rebuilder = Encryption.Rebuilder,
+            Groups = _settings.Groups with
+            {
+                Vectors = _settings.Groups.Vectors with { Processors = Environment.ProcessorCount },
+            },
+            VectorMemory = new(_settings.Memory.CacheBytes / 2, _resources.LendCache, _settings.Time),
+            Memory = Memory,
+            Clock = _member.Clock,
+            Time = _settings.Time,
+            Random = _settings.Random,
+            Logging = _logging,
+            Failed = fault => _member.Fatal("A partition group failed. Restart the node.", fault),
+            DiskReads = _reads,
+            LargeReads = LargeReads,
+            Flushing = _shares.Flushing,
+        });
+        Observe(host.Metrics); // the host ends these gauges before the stores are closed
+        return host;
+    }
+
+    /// <summary>Unflushed data does not count as free space, because the next flush will write it.</summary>
+    private DiskSpace MeasureSpace()
+    {
+        DiskSpace space = DiskSpace.Of(_settings.Folder);
+        long unflushed = _member.Replicas.UnflushedBytes;
+        return space with { Available = space.Available - unflushed, Occupied = _occupiedAtStart };
+    }
+
+    private void NoteInstalling(uint group)
+    {
+        if (group > _identity.DataGroups)
+        {
+            _settings.Owner.NoteSplitGroup();
         }
     }
 
-    /// <summary>
-    /// Measures the disk. Unflushed data does not count as free space, because the next flush will write it.
-    /// </summary>
-    private DiskSpace SpaceFor(string folder)
-    {
-        DiskSpace space = DiskSpace.Of(folder);
-        return space with { Available = space.Available - (_host?.UnflushedBytes ?? 0), Occupied = _occupiedAtStart };
-    }
-
-    private NodeParts HostParts(
-        DiskNodeSettings settings, DiskNodeParts parts,
-        (ReplicaFolders Replicas, RaftNode Raft, DiskShares Shares) own, ILoggerFactory logging, FatalStop fatal)
-        => new()
-        {
-            Catalog = parts.Catalog,
-            OpenEngine = own.Replicas.OpenState,
-            OpenDamagedEngine = replica => own.Replicas.OpenState(replica, compacts: false),
-            Clock = parts.Clock ?? new(settings.Time, settings.Groups.ClockOffsetMax, settings.Groups.DeletionDelayMax),
-            PaceCheck = (bytes, token) => PaceCheckAsync(bytes, token).GetAwaiter().GetResult(), // on its own thread
-            OpenLog = (replica, founding, state) => new RaftGroup(
-                own.Raft, replica, founding ?? new Membership(), state, own.Replicas.Current(replica.Group)),
-            Supply = _supply,
-            CreateChildAsync = own.Replicas.CreateChildAsync,
-            Rebuilder = Encryption.Rebuilder,
-            Voters = parts.Voters(Snapshots),
-            ReachCluster = parts.ReachCluster,
-            AskNodesAsync = parts.AskNodesAsync,
-            Groups = settings.Groups with
-            {
-                Vectors = settings.Groups.Vectors with { Processors = Environment.ProcessorCount },
-            },
-            VectorMemory = new(settings.Memory.CacheBytes / 2, _resources.LendCache, settings.Time),
-            Memory = parts.Memory ?? MemoryBudget.OfProcess(settings.Memory.HeapBytes, settings.Time),
-            Time = settings.Time,
-            Random = settings.Random,
-            Logging = logging,
-            Failed = fault => fatal("A partition group failed. Restart the node.", fault),
-            Disks = Disks,
-            DiskReads = _reads,
-            LargeReads = LargeReads,
-            Flushing = own.Shares.Flushing,
-            TermFloor = parts.TermFloor,
-        };
-
-    private async Task PaceCheckAsync(int bytes, CancellationToken token)
-    {
-        await _checks.WaitAsync(bytes, token);
-        await Transfers.WaitAsync(bytes, token);
-    }
-
-    private static DiskProbe CreateProbe(DiskNodeSettings settings, DiskNodeParts parts, NodeLog log, FatalStop fatal)
-        => new(
-            () => DiskProbe.SyncAsync(Path.Combine(settings.Folder, "probe")), () => log.CommitAge, settings.Time,
-            fault => fatal("The disk probe failed. Restart the node.", fault))
-        {
-            IsNeeded = () => settings.IsStorage && parts.Catalog.Current.Nodes.Count > 1,
-        };
-
-    private NodeSettings HostSettings(DiskNodeSettings settings, DiskNodeParts parts, ReplicaFolders folders) => new()
+    private NodeSettings HostSettings() => new()
     {
         ClusterId = _identity.Cluster,
-        Region = settings.Region,
-        Account = settings.Account,
+        Region = _settings.Region,
+        Account = _settings.Account,
         DataGroups = _identity.DataGroups,
-        RequiresCredentials = settings.RequiresCredentials,
-        Throughput = settings.Throughput,
-        DefaultProtection = settings.DefaultProtection,
-        First = _identity.Node == FounderId ? parts.Definition : null,
+        RequiresCredentials = _settings.RequiresCredentials,
+        Throughput = _settings.Throughput,
+        DefaultProtection = _settings.DefaultProtection,
+        First = _identity.Node == FounderId ? _member.Self : null,
         Replicas = [.. Enumerable.Range(0, _identity.DataGroups + 1).Select(static group => (uint)group)
-            .Union(folders.Groups).Select(group => FindReplica(group, folders)).OfType<ReplicaPlacement>()],
+            .Union(_folders.Groups).Select(FindReplica).OfType<ReplicaPlacement>()],
     };
 
-    private void Observe(Meter meter, NodeLog log, bool isStorage)
+    private void Observe(NodeMetrics metrics)
     {
-        meter.Observe(MetricList.Syncs, () => log.CommitCount);
-        meter.Observe(MetricList.SyncWait, () => log.CommitAge.TotalSeconds);
+        Meter meter = metrics.Meter;
+        metrics.ObserveLinks(Links.Counters);
+        meter.Observe(MetricList.Syncs, () => _log.CommitCount);
+        meter.Observe(MetricList.SyncWait, () => _log.CommitAge.TotalSeconds);
         meter.Observe(MetricList.LogWritten, () => _store.WrittenBytes);
         meter.Observe(MetricList.LogMoved, () => _store.MovedBytes);
-        if (isStorage)
+        meter.Observe(MetricList.StoresSetAside, () => StoresSetAside);
+        if (_settings.IsStorage)
         {
-            meter.Observe(MetricList.CacheUsed, () => _disposed ? 0 : _resources.CacheUsedBytes);
+            meter.Observe(MetricList.CacheUsed, () => _resources.CacheUsedBytes);
             meter.Observe(MetricList.CacheLimit, () => _resources.CacheBytes);
             meter.Observe(MetricList.DiskReadsWaiting, () => _reads.Waiting);
             meter.Observe(MetricList.DiskReadsRunning, () => _reads.Running);
@@ -256,30 +212,30 @@ public sealed class DiskNode : IAsyncDisposable
         }
     }
 
-    private void WarnIfDiskSpaceIsLow(DiskNodeSettings settings, ILoggerFactory logging)
+    private void WarnIfDiskSpaceIsLow()
     {
-        if (!settings.IsStorage)
+        if (!_settings.IsStorage)
         {
             return; // this node stores no items
         }
 
-        ILogger<DiskNode> log = logging.CreateLogger<DiskNode>();
+        ILogger<DiskNode> log = _logging.CreateLogger<DiskNode>();
         string free = ByteSize.Describe(_reserve.Space.Available);
         string reserve = ByteSize.Describe(_reserve.ReserveBytes);
         if (_reserve.IsNearlyFull)
         {
-            log.DiskIsFull(settings.Folder, free, reserve);
+            log.DiskIsFull(_settings.Folder, free, reserve);
         }
         else if (_reserve.Space.Available - _reserve.ReserveBytes < LowSpaceWarningBytes)
         {
-            log.DiskHasLittleRoom(settings.Folder, free, reserve);
+            log.DiskHasLittleRoom(_settings.Folder, free, reserve);
         }
     }
 
-    private static Ballast? BallastOf(DiskNodeSettings settings, DiskShares shares)
+    private Ballast? CreateBallast()
     {
-        long bytes = DiskShares.BallastBytes(settings.ReserveBytes ?? shares.ReserveBytes);
-        return settings.HasBallast && bytes > 0 ? new Ballast(Path.Combine(settings.Folder, "ballast"), bytes) : null;
+        long bytes = DiskShares.BallastBytes(_settings.ReserveBytes ?? _shares.ReserveBytes);
+        return _settings.HasBallast && bytes > 0 ? new Ballast(Path.Combine(_settings.Folder, "ballast"), bytes) : null;
     }
 
     /// <summary>
@@ -287,7 +243,7 @@ public sealed class DiskNode : IAsyncDisposable
     /// node that created the cluster gets the group's first replica, unless that was retired. The catalog issues
     /// replica ids above those of the first replicas.
     /// </summary>
-    private ReplicaPlacement? FindReplica(uint group, ReplicaFolders folders)
+    private ReplicaPlacement? FindReplica(uint group)
     {
         if (GroupLog.FindIdentity(_store, group) is { } known)
         {
@@ -296,11 +252,11 @@ public sealed class DiskNode : IAsyncDisposable
 
         if (group > _identity.DataGroups)
         {
-            folders.Sweep(group); // delete the hard links that an interrupted split left
+            _folders.Sweep(group); // delete the hard links that an interrupted split left
             return null;
         }
 
-        _ = folders.Current(group); // rejects the start if the group's log is missing
+        _ = _folders.Current(group); // rejects the start if the group's log is missing
         ulong first = group + 1UL;
         return _identity.Node == FounderId && !GroupLog.IsRetired(_store, group)
             ? new ReplicaPlacement(new ReplicaIdentity(_identity.Cluster, group, first))
@@ -308,13 +264,5 @@ public sealed class DiskNode : IAsyncDisposable
                 Founding = new Membership(first),
             }
             : null;
-    }
-
-    private void CloseStores()
-    {
-        _logThread.Dispose();
-        _store.Dispose();
-        _resources.Dispose();
-        _reserve.Dispose();
     }
 }

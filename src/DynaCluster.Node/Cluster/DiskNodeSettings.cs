@@ -68,20 +68,10 @@ public sealed record DiskNodeSettings
     /// <summary>The host name that other nodes use for this one; null to use the address that it listens on.</summary>
     public string? AdvertisedHost { get; init; }
 
-    /// <summary>Called once the node's identity is known, before its stores are created or opened.</summary>
-    public Action<NodeIdentity> Identified { get; init; } = static _ => { };
-
-    /// <summary>Called before the node takes a group that an earlier version would ignore (hazard E22).</summary>
-    public Action? TakingSplitGroup { get; init; }
-
     /// <summary>The value of --site; empty if it was omitted.</summary>
     public string Site { get; init; } = "";
 
-    /// <summary>Called before the node saves a run record, which an earlier version would not continue.</summary>
-    public Action? KeepingRunRecord { get; init; }
-
-    /// <summary>Must stop the node and open it again, without waiting for that.</summary>
-    public required Action Restart { get; init; }
+    public required INodeOwner Owner { get; init; }
 
     public ElasticitySettings Elasticity { get; init; } = new();
 

@@ -23,7 +23,8 @@ internal sealed class EncryptionAdmin(AdminServiceParts parts)
         bool areConverted = nodes.All(static node => node is { Silence: "", Pending.Count: 0 })
             && state.HaveReached(catalog.Nodes.Values, state.Generation);
         ulong[] known = [.. nodes.SelectMany(static node => node.MasterKeys).Distinct()];
-        ArchiveKeyUse? use = known.Length > 1 && catalog.MayHaveArchive() ? await parts.SurveyArchiveKeys(token) : null;
+        ArchiveKeyUse? use =
+            known.Length > 1 && catalog.MayHaveArchive() ? await parts.Node.SurveyArchiveKeys(token) : null;
         return new EncryptionStatusResponse
         {
             ArchiveKeyUse = use,

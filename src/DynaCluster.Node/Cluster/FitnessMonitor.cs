@@ -1,4 +1,5 @@
 using DynaCluster.Consensus;
+using DynaCluster.Consensus.Replication;
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Model.Time;
@@ -15,13 +16,14 @@ using Microsoft.Extensions.Logging;
 namespace DynaCluster.Node.Cluster;
 
 /// <summary>
-/// Periodically compares this node's clock, disk and links with those of the other nodes. Transfers leadership away
-/// while the clock offset is too large, this disk is nearly full and another is not, or a link has failed.
+/// Decides whether this node may lead, by comparing its clock, disk and links with those of the other nodes once a
+/// second. While it is not fit, it transfers its leaderships. <c>RaftGroup</c> applies the decision.
 /// </summary>
-internal sealed class FitnessMonitor(FitnessMonitorParts parts, CatalogView view, TimeProvider time, ILogger events)
-    : BackgroundTask(parts.Failed)
+/// <param name="handOverAsync">Transfers this node's leaderships to other nodes that accept them.</param>
+internal sealed class FitnessMonitor(MemberContext member, Func<CancellationToken, Task> handOverAsync)
+    : BackgroundTask(member.Failed), ILeaderFitness
 {
-    private readonly ByteString _cluster = ClusterClient.NameOf(parts.Identity.Cluster);
+    private readonly ByteString _cluster = ClusterClient.NameOf(member.Cluster);
     private volatile ClockState _clock = ClockState.Right;
     private volatile (string Address, bool IsSilent)[] _peers = [];
     private volatile bool _isUnreached = true;
@@ -32,13 +34,15 @@ internal sealed class FitnessMonitor(FitnessMonitorParts parts, CatalogView view
 
     public ClockState Clock => _clock;
 
-    public ClusterDisks Disks => parts.Disks;
+    public ClusterDisks Disks { get; } = new(member.Self.Id, member.Environment.Space, member.Catalog, member.Time);
 
-    public DiskSpeed Speed { get; } = new(parts.Identity.Node, view, time);
+    public DiskSpeed Speed { get; } = new(member.Self.Id, member.Catalog, member.Time);
 
-    public NodeReach Reach { get; } = new(parts.Identity.Node, view, parts.HasFreshReplica, time);
+    public NodeReach Reach { get; } = new(member.Self.Id, member.Replicas, member.Time);
 
-    public SyncTime Sync => parts.Sync();
+    public LastHeard Heard { get; } = new(member.Time);
+
+    public SyncTime Sync => member.Environment.Probe.Current;
 
     /// <summary>False for the first polls, because every node starts without an agreement about the time.</summary>
     public bool PostponesDeletions => _postponedPolls >= Limits.FaultPollsMin;
@@ -57,12 +61,18 @@ internal sealed class FitnessMonitor(FitnessMonitorParts parts, CatalogView view
 
     /// <summary>Whether the clock has not been compared since the start, although other nodes have replicas. A node
     /// that has run alone has set its groups' time already.</summary>
-    private bool AwaitsClocks => !parts.Clock.HasReading && !_hasRunAlone && SharesReplicas;
+    private bool AwaitsClocks => !member.Clock.HasReading && !_hasRunAlone && SharesReplicas;
 
-    private bool SharesReplicas => view.Current.NodesByReplica.Values.Any(node => node != parts.Identity.Node);
+    private bool SharesReplicas => Catalog.NodesByReplica.Values.Any(node => node != Self);
 
     private bool IsFit => !_clock.IsOff && !Disks.GivesWay && !Reach.DeclinesLeadership
-        && view.Current.Nodes.GetValueOrDefault(parts.Identity.Node)?.DeclinesLeadership(time.GetUtcNow()) != true;
+        && Catalog.Nodes.GetValueOrDefault(Self)?.DeclinesLeadership(Time.GetUtcNow()) != true;
+
+    private ulong Self => member.Self.Id;
+
+    private CatalogSnapshot Catalog => member.Catalog.Current;
+
+    private TimeProvider Time => member.Time;
 
     /// <summary>
     /// Makes the node decline leadership from now on. Otherwise it would regain the leaderships that it has just
@@ -75,11 +85,24 @@ internal sealed class FitnessMonitor(FitnessMonitorParts parts, CatalogView view
     public bool MustStepDown(Membership members)
         => Speed.MustStepDown(members) || (members.Voters.Count > 1 && AwaitsClocks);
 
-    /// <summary>Adds what other nodes compare themselves with.</summary>
-    public HelloResponse Describe(HelloResponse hello)
+    public bool PausesFollower(ulong replica) => Disks.PausedReplicas.Contains(replica);
+
+    /// <summary>The response to another node's poll.</summary>
+    public HelloResponse Describe()
     {
-        hello.ClockUs = (long)(time.GetUtcNow() - DateTimeOffset.UnixEpoch).TotalMicroseconds;
-        hello.Reached.Add(Reach.Reached);
+        HelloResponse hello = new()
+        {
+            ClusterId = _cluster,
+            Node = Self,
+            Incarnation = member.Self.Incarnation,
+            Run = member.Ledger.Run,
+            DiskNearlyFull = Disks.Own.IsNearlyFull,
+            DiskLow = Disks.Own.IsLow,
+            DiskCritical = Disks.Own.IsCritical,
+            Unreached = { member.Environment.LostLinks },
+            ClockUs = (long)(Time.GetUtcNow() - DateTimeOffset.UnixEpoch).TotalMicroseconds,
+            Reached = { Reach.Reached },
+        };
         if (Sync.Most is var slowest && slowest > TimeSpan.Zero)
         {
             hello.SyncUs = (long)slowest.TotalMicroseconds;
@@ -99,32 +122,32 @@ internal sealed class FitnessMonitor(FitnessMonitorParts parts, CatalogView view
         await PollAsync();
 
         // If no other node took a leadership, wait before retrying: each attempt briefly stops the group's writes.
-        if (!IsFit && (_lastTransferAt is not { } at || time.GetElapsedTime(at) >= Limits.LeaderRest))
+        if (!IsFit && (_lastTransferAt is not { } at || Time.GetElapsedTime(at) >= Limits.LeaderRest))
         {
-            _lastTransferAt = time.GetTimestamp();
-            await parts.HandOverAsync(Stopping);
+            _lastTransferAt = Time.GetTimestamp();
+            await handOverAsync(Stopping);
         }
         else if (IsFit)
         {
             _lastTransferAt = null;
         }
 
-        _hasRunAlone |= !SharesReplicas && parts.HasFreshReplica();
-        bool isStarting = !parts.Clock.HasReading && !_hasRunAlone;
-        await Task.Delay(isStarting ? Limits.MaintenancePause : Limits.FitnessLookPause, time, Stopping);
+        _hasRunAlone |= !SharesReplicas && member.Replicas.HasFreshReplica;
+        bool isStarting = !member.Clock.HasReading && !_hasRunAlone;
+        await Task.Delay(isStarting ? Limits.MaintenancePause : Limits.FitnessLookPause, Time, Stopping);
     }
 
     /// <summary>Polls the other nodes once. If one is unreachable, this takes as long as the request timeout.</summary>
     internal async Task PollAsync()
     {
-        CatalogSnapshot catalog = view.Current;
-        PeerPoll[] all = await Task.WhenAll(catalog.Nodes.Values.Where(node => node.Id != parts.Identity.Node
+        CatalogSnapshot catalog = Catalog;
+        PeerPoll[] all = await Task.WhenAll(catalog.Nodes.Values.Where(node => node.Id != Self
             && (node.State == NodeState.Active || catalog.NodesByReplica.Values.Contains(node.Id)))
             .Select(PollNodeAsync));
         PeerPoll[] polls = Array.FindAll(all, static poll => poll.Node.State == NodeState.Active);
         _peers = [.. polls.Select(static poll => (poll.Node.NodeAddress, poll.Hello is null))];
         HelloResponse[] hellos = [.. polls.Select(static poll => poll.Hello).OfType<HelloResponse>()];
-        _isUnreached = hellos.Any(hello => hello.Unreached.Contains(parts.Identity.Node));
+        _isUnreached = hellos.Any(hello => hello.Unreached.Contains(Self));
         CompareClocks([.. polls.Select(static poll => poll.Clock).OfType<ClockReading>()], polls.Length);
         AgreeOnTime(all); // a removed node votes until its replicas have moved
         CompareLinks(all);
@@ -132,7 +155,7 @@ internal sealed class FitnessMonitor(FitnessMonitorParts parts, CatalogView view
         CompareDisks([.. polls.Where(static poll => poll.Node.Storage)
             .Select(static poll => (poll.Node.Id, poll.Hello?.DiskNearlyFull))]);
         Disks.SetLowDisks(hellos.Where(static hello => hello.DiskLow).Select(static hello => hello.Node));
-        ChoosePaused([.. hellos, new() { Node = parts.Identity.Node, DiskNearlyFull = Disks.Own.IsNearlyFull }]);
+        ChoosePaused([.. hellos, new() { Node = Self, DiskNearlyFull = Disks.Own.IsNearlyFull }]);
     }
 
     private void ChoosePaused(HelloResponse[] nodes)
@@ -142,36 +165,37 @@ internal sealed class FitnessMonitor(FitnessMonitorParts parts, CatalogView view
         Disks.ChoosePaused(critical, [.. nodes.Where(static one => !one.DiskNearlyFull).Select(one => one.Node)]);
         if (Disks.PausedReplicas.Count > 0 && !wasPaused)
         {
-            events.ReplicasPaused(critical.Min());
+            member.Events.ReplicasPaused(critical.Min());
         }
     }
 
     private void CompareClocks(ClockReading[] readings, int others)
     {
         ClockState before = _clock;
-        _clock = before.Next(readings, others, parts.Clock.OffsetMax);
+        _clock = before.Next(readings, others, member.Clock.OffsetMax);
         if (_clock.IsOff && !before.IsOff)
         {
-            events.ClockOff(_clock.Ahead.TotalSeconds, parts.Clock.OffsetMax.TotalSeconds);
+            member.Events.ClockOff(_clock.Ahead.TotalSeconds, member.Clock.OffsetMax.TotalSeconds);
         }
         else if (before.IsOff && !_clock.IsOff)
         {
-            events.ClockRight();
+            member.Events.ClockRight();
         }
     }
 
     private void AgreeOnTime(PeerPoll[] polls)
     {
-        ClockQuorum.Compare(parts.Clock, parts.Identity.Node, view.Current, polls);
+        ClockQuorum.Compare(member.Clock, Self, Catalog, polls);
         bool postponedBefore = PostponesDeletions;
-        _postponedPolls = parts.PostponesDeletions() && !AwaitsClocks ? _postponedPolls + 1 : 0;
+        bool postpones = member.Clock.PostponesDeletions(member.Replicas.AreAlone);
+        _postponedPolls = postpones && !AwaitsClocks ? _postponedPolls + 1 : 0;
         if (PostponesDeletions && !postponedBefore)
         {
-            events.DeletionsPostponed();
+            member.Events.DeletionsPostponed();
         }
         else if (postponedBefore && !PostponesDeletions)
         {
-            events.DeletionsResumed();
+            member.Events.DeletionsResumed();
         }
     }
 
@@ -181,7 +205,7 @@ internal sealed class FitnessMonitor(FitnessMonitorParts parts, CatalogView view
         Reach.Hear(polls);
         foreach (ulong node in Reach.FailedLinks.Except(before))
         {
-            events.LinkFailed(node, Reach.RelayFor(node));
+            member.Events.LinkFailed(node, Reach.RelayFor(node));
         }
     }
 
@@ -191,11 +215,11 @@ internal sealed class FitnessMonitor(FitnessMonitorParts parts, CatalogView view
         Speed.Hear(sync, polls);
         if (Speed.IsSlow && !wasSlow)
         {
-            events.DiskSlow(sync.Least.TotalSeconds);
+            member.Events.DiskSlow(sync.Least.TotalSeconds);
         }
         else if (wasSlow && !Speed.IsSlow)
         {
-            events.DiskRecovered();
+            member.Events.DiskRecovered();
         }
     }
 
@@ -205,59 +229,33 @@ internal sealed class FitnessMonitor(FitnessMonitorParts parts, CatalogView view
         Disks.Hear(others);
         if (Disks.GivesWay && !declinedBefore)
         {
-            events.DiskGivesWay();
+            member.Events.DiskGivesWay();
         }
         else if (declinedBefore && !Disks.GivesWay)
         {
-            events.DiskMayLead();
+            member.Events.DiskMayLead();
         }
     }
 
     private async Task<PeerPoll> PollNodeAsync(NodeDefinition node)
     {
-        DateTimeOffset sentAt = time.GetUtcNow();
-        long begin = time.GetTimestamp();
+        DateTimeOffset sentAt = Time.GetUtcNow();
+        long begin = Time.GetTimestamp();
         try
         {
-            HelloResponse hello = await parts.Peer(parts.Locate(node)).HelloAsync(Stopping);
+            HelloResponse hello = await member.Environment.Peer(member.Met.Locate(node)).HelloAsync(Stopping);
             if (hello.ClusterId != _cluster || hello.Node != node.Id)
             {
                 return new PeerPoll(node);
             }
 
-            parts.Heard(node.Id);
+            Heard.Note(node.Id);
             return new PeerPoll(node, hello, hello.ClockUs == 0 ? null : ClockReading.Of(
-                sentAt, DateTimeOffset.UnixEpoch.AddMicroseconds(hello.ClockUs), time.GetElapsedTime(begin)));
+                sentAt, DateTimeOffset.UnixEpoch.AddMicroseconds(hello.ClockUs), Time.GetElapsedTime(begin)));
         }
         catch (IOException)
         {
             return new PeerPoll(node);
         }
     }
-}
-
-/// <summary>Dependencies of <see cref="FitnessMonitor"/>.</summary>
-/// <param name="Clock">Receives the result of each comparison of the clocks.</param>
-/// <param name="HandOverAsync">Transfers this node's leaderships to other nodes that accept them.</param>
-/// <param name="Failed">Called if the monitor ends with an exception.</param>
-internal sealed record FitnessMonitorParts(
-    NodeIdentity Identity, Func<string, IClusterPeer> Peer, NodeClock Clock,
-    Func<CancellationToken, Task> HandOverAsync, Action<Exception> Failed)
-{
-    public required ClusterDisks Disks { get; init; }
-
-    /// <summary>How long this node's disk takes to sync; zero if that is not measured.</summary>
-    public Func<SyncTime> Sync { get; init; } = static () => default;
-
-    /// <inheritdoc cref="GroupClock.PostponesDeletions"/>
-    public Func<bool> PostponesDeletions { get; init; } = static () => false;
-
-    /// <summary>Whether a replica of this node leads, or is up to date with its leader.</summary>
-    public Func<bool> HasFreshReplica { get; init; } = static () => false;
-
-    /// <inheritdoc cref="NodeDirectory.Locate"/>
-    public Func<NodeDefinition, string> Locate { get; init; } = static node => node.NodeAddress;
-
-    /// <summary>Called with the id of each node that responds.</summary>
-    public Action<ulong> Heard { get; init; } = static _ => { };
 }

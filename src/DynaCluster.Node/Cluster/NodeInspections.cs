@@ -66,6 +66,6 @@ internal sealed class NodeInspections(AdminServiceParts parts)
         => Task.WhenAll(_queries.Catalog.Nodes.Values.Where(_queries.TakesPart).Select(static node => node.Id)
             .Union([parts.Identity.Node]).Where(node => only == 0 || node == only).Order()
             .Select(node => node == parts.Identity.Node
-                ? parts.InspectAsync(request)
+                ? parts.Node.InspectAsync(request)
                 : _queries.InspectAsync(node, request, token)));
 }

@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using DynaCluster.Model;
+using DynaCluster.Node.Groups;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 
@@ -7,8 +8,7 @@ namespace DynaCluster.Node.Cluster;
 
 /// <summary>Which nodes this one reaches, directly or through another. One task updates it; any task may read it.
 /// </summary>
-/// <param name="hasFreshReplica">Whether a replica of this node leads, or is up to date with its leader.</param>
-internal sealed class NodeReach(ulong self, CatalogView view, Func<bool> hasFreshReplica, TimeProvider time)
+internal sealed class NodeReach(ulong self, ReplicaTable replicas, TimeProvider time)
 {
     private volatile FrozenDictionary<ulong, ulong> _relays = FrozenDictionary<ulong, ulong>.Empty;
     private volatile ulong[] _reached = [];
@@ -30,7 +30,7 @@ internal sealed class NodeReach(ulong self, CatalogView view, Func<bool> hasFres
 
     /// <summary>Whether this node has reached no group's quorum for <see cref="Limits.IsolationDelay"/>.</summary>
     public bool IsIsolated => _pollsWithoutQuorum >= Limits.FaultPollsMin
-        && time.GetElapsedTime(Volatile.Read(ref _quorumAt)) >= Limits.IsolationDelay && !hasFreshReplica();
+        && time.GetElapsedTime(Volatile.Read(ref _quorumAt)) >= Limits.IsolationDelay && !replicas.HasFreshReplica;
 
     /// <returns>The node that relays requests for another one; 0 if they go directly.</returns>
     public ulong RelayFor(ulong node) => _relays.GetValueOrDefault(node);
@@ -49,7 +49,7 @@ internal sealed class NodeReach(ulong self, CatalogView view, Func<bool> hasFres
             select KeyValuePair.Create(poll.Node.Id, relay)).ToFrozenDictionary();
         _relayedPolls = _relays.Keys.ToDictionary(static node => node, n => _relayedPolls.GetValueOrDefault(n) + 1);
 
-        ulong[][] groups = [.. view.Current.Placements.Values
+        ulong[][] groups = [.. replicas.Catalog.Current.Placements.Values
             .Select(static group => group.Replicas.Select(static replica => replica.Node).Distinct().ToArray())];
         ulong[][] SharedWith(ulong node) => Array.FindAll(groups, one => one.Contains(self) && one.Contains(node));
         _failedLinks = [.. _relayedPolls
@@ -59,7 +59,8 @@ internal sealed class NodeReach(ulong self, CatalogView view, Func<bool> hasFres
             node => SharedWith(node).All(group => group.Any(other => Reaches(other, node))));
 
         bool IsNear(ulong node) => node == self || hellos.ContainsKey(node) || _relays.ContainsKey(node);
-        if (groups.Length == 0 || groups.Any(group => 2 * group.Count(IsNear) > group.Length) || hasFreshReplica())
+        if (groups.Length == 0 || groups.Any(group => 2 * group.Count(IsNear) > group.Length)
+            || replicas.HasFreshReplica)
         {
             Volatile.Write(ref _quorumAt, time.GetTimestamp());
             _pollsWithoutQuorum = 0;

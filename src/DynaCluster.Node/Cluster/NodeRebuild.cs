@@ -23,9 +23,9 @@ internal sealed class NodeRebuild(string folder, RebuildPlan plan)
     /// <summary>What both nodes need, so that the old data can be salvaged.</summary>
     private static readonly string[] s_copied = ["dynacluster.folder", "dynacluster.keys", "node.site", "keyring"];
 
-    public IReadOnlyList<string> Seeds => plan.Seeds;
+    public RebuildPlan Plan => plan;
 
-    public static void Plan(string folder, RebuildPlan plan)
+    public static void Save(string folder, RebuildPlan plan)
         => DurableFile.Replace(Path.Combine(folder, FileName), plan.ToByteArray());
 
     /// <summary>Moves the old node's data out of the way. Call it before anything in the directory is opened.</summary>
@@ -51,28 +51,9 @@ internal sealed class NodeRebuild(string folder, RebuildPlan plan)
         }
     }
 
-    /// <summary>Removes the old node from the cluster. Joining has done that already, unless the address has changed.
-    /// </summary>
-    public static async Task RemoveOldNodeAsync(
-        RebuildPlan plan, CatalogSnapshot catalog, IPartitionChannel cluster, TimeProvider time,
-        CancellationToken token)
+    /// <summary>Call it when the cluster has removed the old node.</summary>
+    public void End()
     {
-        if (catalog.Nodes.Values.FirstOrDefault(node => node.Incarnation == plan.Incarnation) is
-            { State: NodeState.Active } old)
-        {
-            CatalogRequest request = new() { RemoveNode = new RemoveNodeChange { Node = old.Id, Force = true } };
-            while ((await cluster.AskAsync(request, token)).ErrorStatus >= 500)
-            {
-                await Task.Delay(Limits.JoinPause, time, token);
-            }
-        }
-    }
-
-    /// <summary>Call it when the new node has a current catalog.</summary>
-    public async Task FinishAsync(
-        CatalogSnapshot catalog, IPartitionChannel cluster, TimeProvider time, CancellationToken token)
-    {
-        await RemoveOldNodeAsync(plan, catalog, cluster, time, token);
         File.Delete(Path.Combine(folder, FileName));
         DurableFile.SyncFolder(folder);
     }

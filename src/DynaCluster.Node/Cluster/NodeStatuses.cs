@@ -7,9 +7,9 @@ namespace DynaCluster.Node.Cluster;
 /// <summary>Builds a node's status report about its replicas and the nodes that it cannot reach.</summary>
 internal static class NodeStatuses
 {
-    public static NodeStatus Of(
-        ulong self, NodeHost host, FitnessMonitor fitness, ReadinessMonitor readiness, LastHeard heard)
+    public static NodeStatus Of(ulong self, NodeHost host, FitnessMonitor fitness, ReadinessMonitor readiness)
     {
+        LastHeard heard = fitness.Heard;
         NodeStatus status = new()
         {
             Node = self,
@@ -28,7 +28,7 @@ internal static class NodeStatuses
         status.Replicas.Add(host.Replicas.Select(Of));
         foreach (ReplicaState replica in status.Replicas)
         {
-            replica.Load = host.MeasureLoad(replica.Group);
+            replica.Load = host.Open.MeasureLoad(replica.Group);
             replica.DiskHangs = diskHangs;
         }
 

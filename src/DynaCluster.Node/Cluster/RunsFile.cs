@@ -1,7 +1,10 @@
 using System.Security.Cryptography;
 using DynaCluster.Model.Files;
+using DynaCluster.Node.Telemetry;
+using DynaCluster.Placement.Runs;
 using DynaCluster.Protocol;
 using Google.Protobuf;
+using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Node.Cluster;
 
@@ -24,6 +27,37 @@ public static class RunsFile
         return bytes.Length >= Start && bytes.StartsWith(SHA256.HashData(bytes[Start..]))
             ? StoredRuns.Parser.ParseFrom(bytes[Start..])
             : null;
+    }
+
+    /// <summary>Opens the record of a new run of the node.</summary>
+    internal static RunLedger OpenLedger(DiskNodeSettings settings, ILogger events)
+    {
+        string file = Path.Combine(settings.Folder, FileName);
+        StoredRuns? stored = Load(settings.Folder);
+        if (stored is null)
+        {
+            events.RunRecordDamaged(file);
+        }
+
+        bool isNoted = false;
+        void Keep(StoredRuns runs)
+        {
+            if (runs.Own is not null && !isNoted)
+            {
+                settings.Owner.NoteRunRecord();
+                isNoted = true;
+            }
+
+            Save(settings.Folder, runs);
+        }
+
+        return new RunLedger(
+            stored ?? new(), (ulong)settings.Random.NextInt64(1, long.MaxValue),
+            runs => Task.Factory.StartNew(
+                () => Keep(runs), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default))
+        {
+            HasRunBefore = File.Exists(file),
+        };
     }
 
     /// <summary>Stores the message durably.</summary>

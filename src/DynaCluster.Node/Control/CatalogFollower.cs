@@ -6,47 +6,29 @@ using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Node.Control;
 
-/// <summary>Where <see cref="CatalogFollower"/> fetches the catalog from, and where it stores its copy.</summary>
-/// <param name="Node">This node's id.</param>
-/// <param name="Seeds">Nodes (host:port) to contact while no catalog is known.</param>
-/// <param name="Peer">Returns the node at an address.</param>
-/// <param name="HasOwn">Whether the node has an up-to-date catalog replica, and so needs no copy. A replica that is no
-/// longer a voter receives no updates, not even the one that removes it from its node.</param>
-internal sealed record CatalogSource(
-    Guid Cluster, ulong Node, IReadOnlyList<string> Seeds, Func<string, IClusterPeer> Peer, Func<bool> HasOwn)
-{
-    /// <summary>Returns the saved copy, or null if there is no usable one.</summary>
-    public required Func<CatalogCopy?> Load { get; init; }
-
-    public required Action<CatalogCopy> Save { get; init; }
-
-    /// <inheritdoc cref="NodeDirectory.Locate"/>
-    public Func<NodeDefinition, string> Locate { get; init; } = static node => node.NodeAddress;
-}
-
 /// <summary>
 /// Updates the node's copy of the catalog when no local replica does. Watches a node that has a replica, and fails over
 /// to the next if that node is lost. The latest copy is saved on disk, so that the node finds its cluster after a
 /// restart.
 /// </summary>
-internal sealed class CatalogFollower(
-    CatalogView view, CatalogSource source, TimeProvider time, ILogger events, Action<Exception> failed)
-    : BackgroundTask(failed)
+/// <param name="hasOwn">Whether the node has an up-to-date catalog replica, and so needs no copy. A replica that is no
+/// longer a voter receives no updates, not even the one that removes it from its node.</param>
+internal sealed class CatalogFollower(MemberContext member, Func<bool> hasOwn) : BackgroundTask(member.Failed)
 {
     /// <summary>The pause between attempts to find a node that has the catalog.</summary>
     private static readonly TimeSpan s_catalogWatchPause = TimeSpan.FromMilliseconds(250);
 
-    private readonly Outage _outage = new(time);
+    private readonly Outage _outage = new(member.Time);
     private CatalogSnapshot _saved = CatalogSnapshot.Empty;
     private int _next;
 
     /// <summary>Starts from the saved copy, if there is one. It may be outdated.</summary>
     public void LoadSaved()
     {
-        if (source.Load() is { } copy)
+        if (member.Environment.LoadCatalog() is { } copy)
         {
             _saved = CatalogCopies.Apply(copy, CatalogSnapshot.Empty);
-            view.Advance(_saved);
+            member.Catalog.Advance(_saved);
         }
     }
 
@@ -54,7 +36,7 @@ internal sealed class CatalogFollower(
     {
         try
         {
-            if (!source.HasOwn() && NextSource() is { } address)
+            if (!hasOwn() && NextSource() is { } address)
             {
                 await WatchAsync(address);
             }
@@ -68,31 +50,33 @@ internal sealed class CatalogFollower(
         {
             if (_outage.NoteFailure())
             {
-                events.CatalogUnreachable(_outage.IsPersistent ? LogLevel.Warning : LogLevel.Information, e.Message);
+                member.Events.CatalogUnreachable(
+                    _outage.IsPersistent ? LogLevel.Warning : LogLevel.Information, e.Message);
             }
         }
 
-        await Task.Delay(s_catalogWatchPause, time, Stopping);
+        await Task.Delay(s_catalogWatchPause, member.Time, Stopping);
     }
 
     private async Task WatchAsync(string address)
     {
         CatalogSnapshot before = CatalogSnapshot.Empty;
         bool isSaved = false;
-        await foreach (CatalogCopy copy in source.Peer(address).WatchCatalogAsync(source.Cluster, Stopping))
+        IClusterPeer source = member.Environment.Peer(address);
+        await foreach (CatalogCopy copy in source.WatchCatalogAsync(member.Cluster, Stopping))
         {
             _outage.End();
             before = CatalogCopies.Apply(copy, before);
             isSaved &= HasSameTopology(before, _saved);
 
             // A replica that was down serves an older catalog for a while, which must not replace the saved one.
-            if (view.Advance(before) && !isSaved)
+            if (member.Catalog.Advance(before) && !isSaved)
             {
                 isSaved = true;
                 Save(before);
             }
 
-            if (source.HasOwn())
+            if (hasOwn())
             {
                 return;
             }
@@ -103,7 +87,7 @@ internal sealed class CatalogFollower(
     /// its group. The copy lets it find them without seeds, and report their status without a quorum.</summary>
     private void SaveAddresses()
     {
-        if (view.Stored is not { Nodes.Count: > 1 } now || HasSameTopology(now, _saved))
+        if (member.Catalog.Stored is not { Nodes.Count: > 1 } now || HasSameTopology(now, _saved))
         {
             return;
         }
@@ -120,7 +104,7 @@ internal sealed class CatalogFollower(
 
     private void Save(CatalogSnapshot catalog)
     {
-        source.Save(CatalogCopies.Of(catalog, null));
+        member.Environment.SaveCatalog(CatalogCopies.Of(catalog, null));
         _saved = catalog;
     }
 
@@ -133,12 +117,12 @@ internal sealed class CatalogFollower(
     /// responded for a while, the catalog may have moved, so the other storage nodes are tried too.</summary>
     private string? NextSource()
     {
-        CatalogSnapshot known = view.Current;
+        CatalogSnapshot known = member.Catalog.Current;
         IEnumerable<NodeDefinition> holders =
             known.Placements.GetValueOrDefault(0U)?.Replicas.Select(replica => known.Nodes[replica.Node]) ?? [];
         IEnumerable<NodeDefinition> others = _outage.IsPersistent ? RecoveryFacts.StorageNodes(known.Nodes.Values) : [];
-        string[] addresses = [.. holders.Concat(others).Where(node => node.Id != source.Node)
-            .Select(source.Locate).Union(source.Seeds)];
+        string[] addresses = [.. holders.Concat(others).Where(node => node.Id != member.Self.Id)
+            .Select(member.Met.Locate).Union(member.Seeds)];
         return addresses.Length == 0 ? null : addresses[_next++ % addresses.Length];
     }
 }

@@ -1,7 +1,7 @@
 using DynaCluster.Protocol;
 using Google.Protobuf;
 
-namespace DynaCluster.Node.Runs;
+namespace DynaCluster.Node.Control;
 
 /// <summary>The processes whose run records have agreed with this one's, at most one for each node. Thread-safe.
 /// </summary>

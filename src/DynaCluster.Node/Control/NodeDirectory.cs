@@ -10,19 +10,15 @@ namespace DynaCluster.Node.Control;
 /// The locations of nodes and replicas according to the node's copy of the catalog, kept up to date for Raft
 /// connections and request routing.
 /// </summary>
-/// <param name="self">This node's id.</param>
-/// <param name="setLinks">Receives the addresses of the nodes that requests can be sent to, by node id.</param>
-internal sealed class NodeDirectory(
-    ulong self, PeerDirectory peers, Func<IReadOnlyDictionary<ulong, string>, Task> setLinks)
+internal sealed class NodeDirectory(MemberContext member)
 {
     private readonly Dictionary<ulong, NodeAddress> _replicas = [];
     private volatile RoutingTable _table = RoutingTable.Empty;
 
-    /// <summary>Returns a node's address, which may be newer than the catalog's.</summary>
-    public Func<NodeDefinition, string> Locate { get; init; } = static node => node.NodeAddress;
-
     /// <summary>The nodes that host each group, nearest first.</summary>
     public RoutingTable Table => _table;
+
+    private ulong Self => member.Self.Id;
 
     /// <summary>Updates the addresses and routes from a catalog. Calls must not overlap.</summary>
     public async Task FollowAsync(CatalogSnapshot catalog)
@@ -33,9 +29,9 @@ internal sealed class NodeDirectory(
             .Select(replica => replica.Node)];
 
         // A removed node may still lead until its replicas have moved to other nodes.
-        await setLinks(catalog.Nodes.Values
-            .Where(node => node.Id != self && (node.State == NodeState.Active || needed.Contains(node.Id)))
-            .ToDictionary(node => node.Id, Locate));
+        await member.Environment.SetLinksAsync(catalog.Nodes.Values
+            .Where(node => node.Id != Self && (node.State == NodeState.Active || needed.Contains(node.Id)))
+            .ToDictionary(node => node.Id, member.Met.Locate));
     }
 
     private void SetPeers(CatalogSnapshot catalog)
@@ -44,7 +40,7 @@ internal sealed class NodeDirectory(
         foreach (PlacedReplica replica in catalog.Placements.Values.SelectMany(placement => placement.Replicas))
         {
             if (catalog.Nodes.TryGetValue(replica.Node, out NodeDefinition? node)
-                && NodeAddresses.TryParse(Locate(node), out string host, out int port))
+                && NodeAddresses.TryParse(member.Met.Locate(node), out string host, out int port))
             {
                 wanted[replica.Replica] = new NodeAddress(host, port);
             }
@@ -55,20 +51,20 @@ internal sealed class NodeDirectory(
             if (!_replicas.TryGetValue(replica, out NodeAddress known) || known != address)
             {
                 _replicas[replica] = address;
-                peers.Set(replica, address);
+                member.Environment.ReplicaAddresses.Set(replica, address);
             }
         }
 
         foreach (ulong gone in _replicas.Keys.Except(wanted.Keys).ToArray())
         {
             _replicas.Remove(gone);
-            peers.Remove(gone);
+            member.Environment.ReplicaAddresses.Remove(gone);
         }
     }
 
     private RoutingTable TableOf(CatalogSnapshot catalog)
     {
-        string zone = catalog.Nodes.TryGetValue(self, out NodeDefinition? own) ? own.Zone : "";
+        string zone = catalog.Nodes.TryGetValue(Self, out NodeDefinition? own) ? own.Zone : "";
         return new RoutingTable(
             catalog.Placements.Values.ToDictionary(
                 placement => placement.Group,
@@ -79,7 +75,7 @@ internal sealed class NodeDirectory(
                     .Select(node => node.Id)
                     .Distinct()
                     .ToArray()),
-            self);
+            Self);
     }
 
     /// <summary>Ranks this node first, then nodes in its zone, then other active nodes, then inactive ones.</summary>
@@ -90,7 +86,7 @@ internal sealed class NodeDirectory(
             return 3;
         }
 
-        if (node.Id == self)
+        if (node.Id == Self)
         {
             return 0;
         }

@@ -1,5 +1,6 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
+using DynaCluster.Node.Groups;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Plans;
@@ -15,8 +16,8 @@ namespace DynaCluster.Node.Control;
 /// derived from the catalog and the nodes' status reports, so another node can resume where this one stopped.
 /// </summary>
 internal sealed class PlacementDriver(
-    PlacementParts parts, CatalogView view, IPartitionChannel cluster, TimeProvider time, ILogger events)
-    : BackgroundTask(parts.Failed)
+    MemberContext member, IClusterView nodes, IPartitionChannel cluster, Func<NodeStatus> ownStatus)
+    : BackgroundTask(member.Failed)
 {
     /// <summary>Balancing does not move a replica again for this long.</summary>
     private static readonly TimeSpan s_moveRest = TimeSpan.FromHours(1);
@@ -30,42 +31,50 @@ internal sealed class PlacementDriver(
     private readonly Dictionary<uint, long> _transferredAt = [];
     private readonly Dictionary<(uint Group, ulong Node), long> _balancedAt = [];
     private TaskDriver? _tasks;
-    private long _steppedAt = time.GetTimestamp();
+    private long _steppedAt = member.Time.GetTimestamp();
+    private volatile NodeStatus[] _surveyed = [];
+
+    /// <summary>The statuses of the storage nodes when this node last polled them as the catalog's leader.</summary>
+    public IReadOnlyList<NodeStatus> Surveyed => _surveyed;
+
+    private CatalogView View => member.Catalog;
+
+    private TimeProvider Time => member.Time;
 
     private static bool IsSettled(CatalogSnapshot catalog)
         => catalog.Placements.Values.All(placement => placement.Replicas.All(replica => !replica.Leaving));
 
     protected override async Task ActAsync()
     {
-        int nodes = view.Current.Nodes.Values.Count(static node => node.State == NodeState.Active);
-        _tasks = parts.IsLed() ? _tasks ?? new TaskDriver(parts, view, cluster, time, events) : null;
-        if (_tasks is not null && (view.Current.Nodes.Count > 1 || TaskDriver.Running(view.Current).Any()
-            || time.GetElapsedTime(_steppedAt) >= s_singleNodePause))
+        int active = View.Current.Nodes.Values.Count(static node => node.State == NodeState.Active);
+        _tasks = nodes.Leads(CatalogAuthority.Group) ? _tasks ?? new TaskDriver(member, nodes, cluster) : null;
+        if (_tasks is not null && (View.Current.Nodes.Count > 1 || TaskDriver.Running(View.Current).Any()
+            || Time.GetElapsedTime(_steppedAt) >= s_singleNodePause))
         {
-            _steppedAt = time.GetTimestamp();
+            _steppedAt = Time.GetTimestamp();
             await StepAsync(_tasks);
         }
 
-        await Task.Delay(Math.Max(1, nodes / NodesPerPause) * Limits.PlacementPause, time, Stopping);
+        await Task.Delay(Math.Max(1, active / NodesPerPause) * Limits.PlacementPause, Time, Stopping);
     }
 
     private async Task StepAsync(TaskDriver tasks)
     {
-        CatalogSnapshot catalog = view.Current;
+        CatalogSnapshot catalog = View.Current;
         NodeStatus[] statuses = await CollectStatusesAsync(catalog);
-        parts.Surveyed(statuses);
-        view.Learn(statuses.SelectMany(static status => status.UnrecordedSplits));
+        _surveyed = statuses;
+        View.Learn(statuses.SelectMany(static status => status.UnrecordedSplits));
 
         // This comes first, because a new placement could otherwise keep a replica that has already left its group.
         await SettleAsync(catalog, statuses);
-        await RenewAsync(new ClusterLoad(view.Current, statuses));
+        await RenewAsync(new ClusterLoad(View.Current, statuses));
         await PlaceAsync(statuses);
         if (IsSettled(catalog) && NextTransfer(catalog, statuses) is { } move)
         {
             await TransferAsync(catalog, statuses, move);
         }
 
-        await tasks.StepAsync(new ClusterLoad(view.Current, statuses), Stopping);
+        await tasks.StepAsync(new ClusterLoad(View.Current, statuses), Stopping);
     }
 
     private async Task RenewAsync(ClusterLoad load)
@@ -73,7 +82,7 @@ internal sealed class PlacementDriver(
         if (PlacementPlan.NextRenewal(load) is { } renewal
             && await ChangeAsync(new CatalogRequest { RenewReplica = renewal }))
         {
-            events.ReplicaRenewed(renewal.Group, renewal.Replica);
+            member.Events.ReplicaRenewed(renewal.Group, renewal.Replica);
         }
     }
 
@@ -82,32 +91,32 @@ internal sealed class PlacementDriver(
     private async Task PlaceAsync(NodeStatus[] statuses)
     {
         foreach (((uint, ulong) replica, _) in
-            _balancedAt.Where(one => time.GetElapsedTime(one.Value) > s_moveRest))
+            _balancedAt.Where(one => Time.GetElapsedTime(one.Value) > s_moveRest))
         {
             _balancedAt.Remove(replica);
         }
 
-        while (PlacementPlan.Next(view.Current, statuses, _balancedAt.Keys) is { } place)
+        while (PlacementPlan.Next(View.Current, statuses, _balancedAt.Keys) is { } place)
         {
-            if (view.Current.Placements[place.Group].Replicas is { Count: > 1 } before
+            if (View.Current.Placements[place.Group].Replicas is { Count: > 1 } before
                 && before.Count == place.Nodes.Count
-                && before.All(replica => view.Current.Nodes[replica.Node].TakesReplicas))
+                && before.All(replica => View.Current.Nodes[replica.Node].TakesReplicas))
             {
                 // Only balancing moves such a group.
-                _balancedAt[(place.Group, place.Nodes[^1])] = time.GetTimestamp();
+                _balancedAt[(place.Group, place.Nodes[^1])] = Time.GetTimestamp();
             }
 
-            Task replaced = view.Replaced;
+            Task replaced = View.Replaced;
             if (!await ChangeAsync(new CatalogRequest { PlaceGroup = place }))
             {
                 return;
             }
 
-            events.GroupPlaced(place.Group, place.Nodes);
-            if (view.Current.Placements[place.Group].Epoch == place.Epoch)
+            member.Events.GroupPlaced(place.Group, place.Nodes);
+            if (View.Current.Placements[place.Group].Epoch == place.Epoch)
             {
                 // The change is committed, and this node's copy of the catalog is about to show it.
-                await Task.WhenAny(replaced, Task.Delay(Limits.PlacementPause, time, Stopping).OnContext());
+                await Task.WhenAny(replaced, Task.Delay(Limits.PlacementPause, Time, Stopping).OnContext());
                 Stopping.ThrowIfCancellationRequested();
             }
         }
@@ -125,9 +134,9 @@ internal sealed class PlacementDriver(
     {
         try
         {
-            NodeStatus status = node.Id == parts.Node
-                ? parts.OwnStatus()
-                : await parts.Peer(node.NodeAddress).StatusAsync(parts.Cluster, Stopping);
+            NodeStatus status = node.Id == member.Self.Id
+                ? ownStatus()
+                : await member.Environment.Peer(node.NodeAddress).StatusAsync(member.Cluster, Stopping);
             return status.Node == node.Id ? status : null;
         }
         catch (IOException)
@@ -177,7 +186,7 @@ internal sealed class PlacementDriver(
             .Where(static status => status is { ClockOff: false, DiskGivesWay: false, NotReady: false })
             .Where(static status => !status.DeclinesLeadership)
             .Select(static status => status.Node)
-            .Where(node => !catalog.Nodes[node].DeclinesLeadership(time.GetUtcNow()))];
+            .Where(node => !catalog.Nodes[node].DeclinesLeadership(Time.GetUtcNow()))];
         ClusterLoad load = new(catalog, statuses);
         foreach (uint group in catalog.Placements.Keys)
         {
@@ -187,7 +196,7 @@ internal sealed class PlacementDriver(
             }
 
             bool mustStay = load.IsSplitting(group)
-                || (_transferredAt.TryGetValue(group, out long at) && time.GetElapsedTime(at) < Limits.LeaderRest);
+                || (_transferredAt.TryGetValue(group, out long at) && Time.GetElapsedTime(at) < Limits.LeaderRest);
             groups.Add(new LedGroup(group, leader.Node, mustStay ? [leader.Node] : [.. load.ReplicasOf(group)
                 .Where(replica => leader.State.Voters.Contains(replica.State.Replica)
                     && mayLead.Contains(replica.Node)
@@ -205,19 +214,19 @@ internal sealed class PlacementDriver(
 
     private async Task TransferAsync(CatalogSnapshot catalog, NodeStatus[] statuses, LeaderMove move)
     {
-        _transferredAt[move.Group] = time.GetTimestamp();
+        _transferredAt[move.Group] = Time.GetTimestamp();
         ulong replica = statuses.Where(status => status.Node == move.To).SelectMany(status => status.Replicas)
             .First(state => state.Group == move.Group).Replica;
         try
         {
-            TransferResponse response = await parts.Peer(catalog.Nodes[move.From].NodeAddress)
-                .TransferLeadershipAsync(parts.Cluster, move.Group, replica, Stopping);
-            events.LeaderMoved(
+            TransferResponse response = await member.Environment.Peer(catalog.Nodes[move.From].NodeAddress)
+                .TransferLeadershipAsync(member.Cluster, move.Group, replica, Stopping);
+            member.Events.LeaderMoved(
                 move.Group, move.From, move.To, response.Transferred ? "done" : response.Reason);
         }
         catch (IOException e)
         {
-            events.LeaderMoved(move.Group, move.From, move.To, e.Message);
+            member.Events.LeaderMoved(move.Group, move.From, move.To, e.Message);
         }
     }
 
@@ -226,23 +235,4 @@ internal sealed class PlacementDriver(
         CatalogResponse response = await cluster.AskAsync(request, Stopping);
         return response.ErrorType.Length == 0; // otherwise another change came first, or the next step retries
     }
-}
-
-/// <summary>Dependencies of <see cref="PlacementDriver"/>.</summary>
-/// <param name="Node">This node's id.</param>
-/// <param name="Peer">Returns the node at an address.</param>
-/// <param name="IsLed">Whether this node leads the catalog.</param>
-/// <param name="Failed">Called if the driver ends with an exception.</param>
-internal sealed record PlacementParts(
-    Guid Cluster, ulong Node, Func<string, IClusterPeer> Peer, Func<bool> IsLed, Action<Exception> Failed)
-{
-    public required ElasticitySettings Settings { get; init; }
-
-    public required Func<NodeStatus> OwnStatus { get; init; }
-
-    /// <summary>Receives the statuses of the storage nodes after each poll.</summary>
-    public Action<IReadOnlyList<NodeStatus>> Surveyed { get; init; } = static _ => { };
-
-    /// <inheritdoc cref="ClusterPartitions.To"/>
-    public required Func<ulong, IPartitionChannel?> To { get; init; }
 }

@@ -12,14 +12,13 @@ namespace DynaCluster.Node.Control;
 
 /// <summary>Begins the cluster's own tasks, and advances all running ones. It lives for one leadership of the catalog,
 /// and <see cref="PlacementDriver"/> calls it between its moves.</summary>
-internal sealed class TaskDriver(
-    PlacementParts parts, CatalogView view, IPartitionChannel cluster, TimeProvider time, ILogger events)
+internal sealed class TaskDriver(MemberContext member, IClusterView nodes, IPartitionChannel cluster)
 {
     private static readonly TimeSpan s_splitPatience = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_splitRetryPause = TimeSpan.FromSeconds(2);
 
-    private readonly AbsencePlan _absences = new(parts.Settings.ReplaceAfter, time);
-    private readonly SplitPlan _splits = new(parts.Settings, time);
+    private readonly AbsencePlan _absences = new(member.Elasticity.ReplaceAfter, member.Time);
+    private readonly SplitPlan _splits = new(member.Elasticity, member.Time);
     private readonly Dictionary<uint, long> _attemptedAt = [];
 
     public static IEnumerable<ClusterTask> Running(CatalogSnapshot catalog)
@@ -91,7 +90,7 @@ internal sealed class TaskDriver(
 
         if (_absences.Next(load) is > 0 and var absent)
         {
-            events.NodeAway(absent);
+            member.Events.NodeAway(absent);
             ClusterTask repair =
                 new() { Kind = ClusterTaskKind.Repair, Node = absent, StartedBy = TaskRules.Automatic };
             await ChangeAsync(new() { Begin = repair }, token);
@@ -105,7 +104,7 @@ internal sealed class TaskDriver(
 
         foreach ((uint group, ulong hash) in _splits.HotKeys.Except(reported))
         {
-            events.HotKey(group, hash);
+            member.Events.HotKey(group, hash);
         }
     }
 
@@ -115,7 +114,7 @@ internal sealed class TaskDriver(
         if (task.Child != 0)
         {
             _attemptedAt.Remove(task.Group);
-            return load.LeaderOf(task.Child) is not null && view.Stored.Map?.Find(task.Child) is not null
+            return load.LeaderOf(task.Child) is not null && member.Catalog.Stored.Map?.Find(task.Child) is not null
                 ? (ClusterTaskState.Done, "")
                 : Waiting(null);
         }
@@ -130,13 +129,14 @@ internal sealed class TaskDriver(
             return Waiting(obstacle);
         }
 
-        if (Running(view.Current).Any(static other => other.Child != 0) // one split at a time
-            || (_attemptedAt.TryGetValue(task.Group, out long at) && time.GetElapsedTime(at) < s_splitRetryPause))
+        if (Running(member.Catalog.Current).Any(static other => other.Child != 0) // one split at a time
+            || (_attemptedAt.TryGetValue(task.Group, out long at)
+                && member.Time.GetElapsedTime(at) < s_splitRetryPause))
         {
             return Waiting(task.Note);
         }
 
-        using CancellationTokenSource late = new(s_splitPatience, time);
+        using CancellationTokenSource late = new(s_splitPatience, member.Time);
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(late.Token, token);
         try
         {
@@ -144,11 +144,11 @@ internal sealed class TaskDriver(
         }
         catch (OperationCanceledException) when (!token.IsCancellationRequested)
         {
-            return Waiting("the group did not respond in time; check the logs of its nodes");
+            return Waiting("the group did not respond in member.Time; check the logs of its nodes");
         }
         finally
         {
-            _attemptedAt[task.Group] = time.GetTimestamp();
+            _attemptedAt[task.Group] = member.Time.GetTimestamp();
         }
     }
 
@@ -159,7 +159,8 @@ internal sealed class TaskDriver(
         (planned.LowHash, planned.HighHash) = catalog.Map!.Find(task.Group)!.Value; // the task's group exists
         planned.Founders.Add(catalog.Placements[task.Group].Replicas
             .Select(static one => new SplitFounder { Node = one.Node, ParentReplica = one.Replica }));
-        SplitResponse[] ready = await Task.WhenAll(planned.Founders.Select(async one => parts.To(one.Node) is { } node
+        SplitResponse[] ready = await Task.WhenAll(planned.Founders.Select(async one
+            => nodes.ChannelTo(one.Node) is { } node
             ? await node.AskAsync(new SplitRequest { Split = planned }, token)
             : new SplitResponse { Error = RequestErrors.NotApplied() }));
         if (Array.Find(ready, static one => one.Error is not null || one.Obstacle.Length > 0) is { } unready)
@@ -174,13 +175,13 @@ internal sealed class TaskDriver(
         }
 
         CatalogResponse issued = await ChangeAsync(new() { IssueSplit = planned }, token);
-        if (issued.Split is null || !Running(view.Current).Any(one => one.Id == task.Id))
+        if (issued.Split is null || !Running(member.Catalog.Current).Any(one => one.Id == task.Id))
         {
             return Waiting(issued.ErrorMessage);
         }
 
         SplitResponse response = await cluster.AskAsync(new SplitRequest { Split = issued.Split }, token);
-        view.Learn(response.Split is { } done ? [done] : []);
+        member.Catalog.Learn(response.Split is { } done ? [done] : []);
         return ErrorCodes.Of(response.ObstacleCode, response.Obstacle) == ErrorCode.TooManyIndexesToSplit
             ? (ClusterTaskState.Cancelled, response.Obstacle)
             : Waiting(response.Obstacle);

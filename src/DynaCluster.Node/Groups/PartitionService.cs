@@ -7,23 +7,47 @@ using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
+using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Node.Groups;
 
 /// <summary>Dispatches routers' requests to this node's groups. In-process calls copy no bytes.</summary>
-internal sealed class PartitionService(
-    ReplicaTable replicas, CatalogAuthority catalog, CatalogView view, NodeMetrics metrics)
+/// <param name="askNodesAsync">Returns the statuses of the nodes that respond.</param>
+public sealed class PartitionService(
+    ReplicaTable replicas, GroupSettings groups, TimeProvider time, ILogger events,
+    Func<CancellationToken, Task<IReadOnlyList<NodeStatus>>> askNodesAsync)
     : IPartitionChannel
 {
-    /// <summary>The approximate number of reads of items. Concurrent increments may be lost.</summary>
-    public long Reads { get; private set; }
+    private readonly CatalogView _view = replicas.Catalog;
 
-    public required NodeCapacity Capacity { get; init; }
+    /// <summary>The approximate number of reads of items. Concurrent increments may be lost.</summary>
+    private long _reads;
+
+    public ReplicaTable Replicas { get; } = replicas;
+
+    public NodeMetrics Metrics { get; } = new();
+
+    public NodeCapacity Capacity { get; } =
+        new(replicas.Catalog, time, group => replicas.Find(group)?.Sequencer.Leadership);
+
+    /// <summary>The same service for requests from other nodes, which are shed while this node is overloaded.</summary>
+    public IPartitionChannel ForOtherNodes => new SheddingChannel(this, Capacity.Requests);
+
+    /// <summary>Grows with each read of items and each log entry that this node's data groups handle.</summary>
+    public long Activity => _reads + Replicas.Unordered
+        .Where(static replica => replica.Group != CatalogAuthority.Group).Sum(static one => one.State.AppliedIndex);
+
+    internal CatalogAuthority Catalog { get; } =
+        new(replicas, replicas.Catalog, time, groups.Ttl.ChangeInterval, groups.SeedHold)
+        {
+            AskNodesAsync = askNodesAsync,
+            Events = events,
+        };
 
     public ValueTask<IGroupAnswer> SendAsync(IGroupRequest request, CancellationToken token)
     {
-        Reads += request is GetRequest or RangeRequest or TransactReadRequest or VectorSearchRequest ? 1 : 0;
-        metrics.Requested(request.Name);
+        _reads += request is GetRequest or RangeRequest or TransactReadRequest or VectorSearchRequest ? 1 : 0;
+        Metrics.Requested(request.Name);
         return request switch
         {
             CatalogRequest change => ChangeCatalogAsync(change, token),
@@ -34,7 +58,7 @@ internal sealed class PartitionService(
 
     private async ValueTask<IGroupAnswer> SendToGroupAsync(IGroupRequest request, CancellationToken token)
     {
-        if (replicas.Find(request.Group) is not { } replica || !replica.Gate.TryEnter())
+        if (Replicas.Find(request.Group) is not { } replica || !replica.Gate.TryEnter())
         {
             return request.Refused(RequestErrors.NotApplied());
         }
@@ -53,7 +77,7 @@ internal sealed class PartitionService(
             }
 
             if (request is WriteRequest or TransactRequest or LocksRequest { NeedsZones: true }
-                && view.Current.Cluster.IsStretch() && !view.Current.SpansZones(replica.Log.Members.Voters))
+                && _view.Current.Cluster.IsStretch() && !_view.Current.SpansZones(replica.Log.Members.Voters))
             {
                 return request.Refused(RequestErrors.NotApplied());
             }
@@ -61,12 +85,12 @@ internal sealed class PartitionService(
             if (request is RangeRequest { Index: >= GlobalIndexSchema.FirstId, ContinuesPage: false }
                 or VectorSearchRequest && replica.IsAlone)
             {
-                await IndexCatchUp.WaitAsync(replicas, request.Target!.Table, replica.Core.Time, token);
+                await IndexCatchUp.WaitAsync(Replicas, request.Target!.Table, replica.Core.Time, token);
             }
 
             IGroupAnswer response = request switch
             {
-                JobRequest job => await CatalogJobs.AnswerAsync(replica, view, job, catalog.Audit, token),
+                JobRequest job => await CatalogJobs.AnswerAsync(replica, _view, job, Catalog.Audit, token),
                 CapacityRequest { Group: CatalogAuthority.Group } query
                     => await ReadCatalogAsync(replica, query, token),
                 CapacityRequest report => await SendToNodeAsync(report, token),
@@ -128,8 +152,8 @@ internal sealed class PartitionService(
 
     private async ValueTask<IGroupAnswer> ChangeCatalogAsync(CatalogRequest request, CancellationToken token)
     {
-        CatalogResponse response = await catalog.ChangeAsync(request, token);
-        if (response.NotApplied && replicas.Find(CatalogAuthority.Group) is { } replica)
+        CatalogResponse response = await Catalog.ChangeAsync(request, token);
+        if (response.NotApplied && Replicas.Find(CatalogAuthority.Group) is { } replica)
         {
             response.LeaderNode = LeaderOf(replica);
         }
@@ -156,10 +180,10 @@ internal sealed class PartitionService(
     /// </summary>
     private void AddRoutingHints(GroupReplica replica, IGroupRequest request, RequestError error)
     {
-        if (error.Range is { } range && view.Current.Map?.Find(replica.Group) is { } owned)
+        if (error.Range is { } range && _view.Current.Map?.Find(replica.Group) is { } owned)
         {
             (range.LowHash, range.HighHash) = owned;
-            error.Splits.Add(view.Current.Cluster.Splits
+            error.Splits.Add(_view.Current.Cluster.Splits
                 .Where(split => split.Parent == replica.Group && split.RangeEpoch >= request.RangeEpoch));
         }
 
@@ -170,5 +194,5 @@ internal sealed class PartitionService(
     }
 
     private ulong LeaderOf(GroupReplica replica)
-        => view.Current.NodesByReplica.GetValueOrDefault(replica.Log.LeaderReplica);
+        => _view.Current.NodesByReplica.GetValueOrDefault(replica.Log.LeaderReplica);
 }

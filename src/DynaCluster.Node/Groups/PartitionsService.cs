@@ -51,7 +51,7 @@ public sealed record PartitionsServiceParts(Guid Cluster, IPartitionChannel Grou
 {
     /// <summary>Returns the direct link to another node, for calls that this node relays; null if there is none.
     /// </summary>
-    public Func<ulong, IPartitionChannel?> Link { get; init; } = static _ => null;
+    public required Func<ulong, IPartitionChannel?> Link { get; init; }
 
     public ExchangeDrain Drain { get; init; } = new();
 }

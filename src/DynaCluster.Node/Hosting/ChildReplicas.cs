@@ -41,7 +41,7 @@ internal sealed class ChildReplicas(NodeParts parts, ReplicaTable replicas, ILog
                 state, entry with { Payload = tail.ChildEntry.ToArray() });
             try
             {
-                if (await parts.CreateChildAsync(child))
+                if (await parts.Storage.CreateChildAsync(child))
                 {
                     events.GroupSplit(split.Parent, split.Child, split.Hash);
                     _created.Enqueue((child.Identity, replicas.Find(parent.Group) is { IsServing: true }));

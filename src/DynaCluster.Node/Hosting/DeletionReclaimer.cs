@@ -75,7 +75,8 @@ internal sealed class DeletionReclaimer : BackgroundTask
             await Task.Factory.StartNew(
                 () => _core.State.Reclaim(Stopping), Stopping, TaskCreationOptions.LongRunning, _parts.FlushScheduler);
             TimeSpan withPause = 2 * _core.Time.GetElapsedTime(begun);
-            while (withPause - _core.Time.GetElapsedTime(begun) > s_slotPause && !_parts.Disks.Own.IsNearlyFull)
+            while (withPause - _core.Time.GetElapsedTime(begun) > s_slotPause
+                && !_parts.Cluster.Disks.Own.IsNearlyFull)
             {
                 await Task.Delay(s_slotPause, _core.Time, Stopping);
             }

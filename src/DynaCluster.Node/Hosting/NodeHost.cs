@@ -29,7 +29,7 @@ public sealed class NodeHost : IAsyncDisposable
     private readonly NodeParts _parts;
     private readonly ReplicaComposer _composer;
     private readonly CatalogAuthority _catalog;
-    private readonly PartitionService _partitions;
+    private readonly ComponentStack _components = new();
 
     /// <summary>The node's background tasks, in the order in which they start.</summary>
     private readonly IReadOnlyList<BackgroundTask> _backgroundTasks;
@@ -57,7 +57,8 @@ public sealed class NodeHost : IAsyncDisposable
         _settings = settings;
         _parts = parts;
         ILogger events = parts.Logging.CreateLogger("DynaCluster.Node");
-        _composer = new ReplicaComposer(settings, parts, Catalog, events);
+        _catalog = Partitions.Catalog;
+        _composer = _components.AddDisposable(new ReplicaComposer(settings, parts, Catalog, events));
         try
         {
             foreach (ReplicaPlacement placement in settings.Replicas.OrderBy(static one => one.Identity.Group))
@@ -77,95 +78,41 @@ public sealed class NodeHost : IAsyncDisposable
             throw;
         }
 
-        _catalog = new CatalogAuthority(
-            _composer.Replicas, Catalog, parts.Time, parts.Groups.Ttl.ChangeInterval, parts.Groups.SeedHold)
-        {
-            AskNodesAsync = parts.AskNodesAsync,
-            Events = events,
-        };
-        Capacity = new NodeCapacity(Catalog, parts.Time, group => _composer.Replicas.Find(group)?.Sequencer.Leadership);
-        _partitions = new PartitionService(_composer.Replicas, _catalog, Catalog, Metrics)
-        {
-            Capacity = Capacity,
-        };
-        IPartitionChannel cluster = parts.ReachCluster(Partitions);
-        _composer.Cluster = cluster;
         _composer.Children.OpenAsync = (child, token) => OpenAsync(child, isChild: true, token);
         _composer.ObserveReplicas();
         BackgroundTask[] voters =
-            parts.Voters is { } plan ? [new VoterDriver(_composer.Replicas, plan, parts, events)] : [];
+            parts.Cluster.Voters is { } plan ? [new VoterDriver(_composer.Replicas, plan, parts, events)] : [];
         _backgroundTasks =
         [
             .. voters,
-            new TableLifecycle(cluster, _catalog, Catalog, parts, events),
+            new TableLifecycle(parts.Cluster.Channel, _catalog, Catalog, parts, events),
             new ChangeLogMaintainer(_composer.Replicas, new(_composer.Replicas, _catalog, parts), parts),
             new SplitRecorder(_catalog, parts),
             _composer.Children,
             new ReplicaChecker(_composer),
         ];
+        _components.OnStop(CloseReplicasAsync);
     }
 
     public CatalogView Catalog => _parts.Catalog;
 
     public NodeMetrics Metrics => _composer.Metrics;
 
-    public IPartitionChannel Partitions => _partitions;
+    public PartitionService Partitions => _parts.Cluster.Own;
+
+    public ReplicaTable Open => Partitions.Replicas;
 
     public ReplicaDigests Digests => field ??= new(_composer);
 
     /// <summary>The clock for work that concerns all groups. It needs a quorum unless this node has no replica that
     /// shares its group with another voter.</summary>
-    public GroupClock Clock
-        => field ??= new(_parts.Clock, () => _composer.Replicas.Unordered.All(static one => one.IsAlone));
-
-    /// <summary>
-    /// Like <see cref="Partitions"/>, but for requests from other nodes, which are shed while this node is overloaded.
-    /// </summary>
-    public IPartitionChannel ForOtherNodes => new SheddingChannel(_partitions, Capacity.Requests);
-
-    public NodeCapacity Capacity { get; }
-
-    /// <summary>Grows with each read of items and each log entry that this node's data groups handle.</summary>
-    public long Activity => _partitions.Reads + _composer.Replicas.Unordered
-        .Where(static replica => replica.Group != CatalogAuthority.Group).Sum(static one => one.State.AppliedIndex);
+    public GroupClock Clock => field ??= new(_parts.Clock, () => Open.AreAlone);
 
     /// <summary>The replicas that this node has, ascending by group.</summary>
     public IReadOnlyList<ReplicaStatus> Replicas => [.. _hosted.Values.Select(static hosted => hosted.Status)];
 
     /// <summary>Whether the node has started and not stopped, so that replicas can be opened and closed.</summary>
     public bool IsStarted => _defined && !_stopped;
-
-    /// <summary>Whether the node has an open replica of the catalog.</summary>
-    public bool HasCatalog => _composer.Replicas.Find(CatalogAuthority.Group) is not null;
-
-    /// <summary>
-    /// Whether the local catalog replica leads, or has applied what the leader had committed a short while ago.
-    /// </summary>
-    public bool IsCatalogFresh
-        => _composer.Replicas.Find(CatalogAuthority.Group) is { } replica && (replica.IsServing || replica.Log.IsFresh);
-
-    /// <summary>
-    /// The node that leads a group according to the local replica; 0 if there is no local replica or it knows no
-    /// leader.
-    /// </summary>
-    public ulong LeaderOf(uint group)
-        => _composer.Replicas.Find(group) is { } replica
-            ? Catalog.Current.NodesByReplica.GetValueOrDefault(replica.Log.LeaderReplica)
-            : 0;
-
-    /// <returns>Null if the node has no open replica of the group.</returns>
-    public ReplicaLoad? MeasureLoad(uint group) => _composer.Replicas.Find(group)?.MeasureLoad();
-
-    /// <summary>Whether any replica leads, or is up to date with its leader.</summary>
-    public bool HasFreshReplica => _composer.Replicas.Unordered.Any(static one => one.IsServing || one.Log.IsFresh);
-
-    public bool Leads(uint group) => _composer.Replicas.Find(group) is { IsServing: true };
-
-    /// <summary>Whether this node is the catalog's leader and can decide catalog changes.</summary>
-    public bool LeadsCatalog => _catalog.IsLed;
-
-    /// <summary>The bytes that this node's replicas have applied but not yet flushed to disk.</summary>
-    public long UnflushedBytes => _hosted.Values.Sum(static hosted => hosted.Open?.State.UnflushedBytes ?? 0);
 
     /// <inheritdoc cref="StartAsync(Action, CancellationToken)" path="/summary"/>
     public Task StartAsync(CancellationToken token) => StartAsync(static () => { }, token);
@@ -189,7 +136,7 @@ public sealed class NodeHost : IAsyncDisposable
 
         foreach (BackgroundTask task in _backgroundTasks)
         {
-            task.Start();
+            _components.Start(task);
         }
 
         await Task.WhenAll(initial.Values.Select(static hosted => hosted.Open)
@@ -286,24 +233,6 @@ public sealed class NodeHost : IAsyncDisposable
         }
     }
 
-    /// <summary>Transfers the leadership of a group to another voter.</summary>
-    /// <returns>Null if the node has no open replica of the group.</returns>
-    public async Task<TransferOutcome?> TransferLeadershipAsync(uint group, ulong replica, CancellationToken token)
-        => _composer.Replicas.Find(group) is { } own ? await own.Log.TransferLeadershipAsync(replica, token) : null;
-
-    /// <summary>
-    /// Transfers the leadership of every group that this node leads to another voter, so that no request has to wait
-    /// for an election when this node stops. The node keeps the leaderships that it cannot transfer in time.
-    /// </summary>
-    /// <returns>For each such group, whether the transfer succeeded.</returns>
-    public Task<bool[]> HandOverAsync(CancellationToken token)
-        => Task.WhenAll(_composer.Replicas.All
-            .Where(static replica => replica.Log.LeaderReplica == replica.Identity.Replica && !replica.IsAlone)
-            .Select(replica => replica.HandOverAsync(token)));
-
-    /// <inheritdoc cref="CatalogAuthority.EndWaits"/>
-    public void EndWaits() => _catalog.EndWaits();
-
     public async ValueTask DisposeAsync()
     {
         if (_stopped)
@@ -315,11 +244,12 @@ public sealed class NodeHost : IAsyncDisposable
         await _replicaChangeLock.WaitAsync(); // waits for the change in progress; later ones see _stopped
         _replicaChangeLock.Release();
         CloseGates();
-        foreach (BackgroundTask task in _backgroundTasks.Reverse())
-        {
-            await task.DisposeAsync();
-        }
+        await _components.DisposeAsync();
+    }
 
+    /// <summary>One step, because a state must not be closed unless everything that uses it has stopped.</summary>
+    private async ValueTask CloseReplicasAsync()
+    {
         await Task.WhenAll(_hosted.Values.Select(static hosted => hosted.DisposeAsync().AsTask()));
         (GroupReplica Replica, Task Served)[] open = CloseGates();
         await Task.WhenAll(open.Select(one => _composer.EndRequestsAsync(one.Replica, one.Served)));
@@ -334,8 +264,6 @@ public sealed class NodeHost : IAsyncDisposable
             replica.State.Flush();
             replica.State.Dispose();
         }
-
-        _composer.Dispose();
     }
 
     private (GroupReplica Replica, Task Served)[] CloseGates()

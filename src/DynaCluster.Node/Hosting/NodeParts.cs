@@ -6,6 +6,7 @@ using DynaCluster.Node.Groups;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Node.Vectors;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Runs;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using DynaCluster.Storage.Disks;
@@ -19,21 +20,11 @@ public sealed record NodeParts
 {
     private const long DefaultVectorBytes = 64 * 1024 * 1024;
 
-    /// <summary>The node's copy of the catalog, which its replica of group 0 updates.</summary>
-    public CatalogView Catalog { get; init; } = new();
+    public required ClusterParts Cluster { get; init; }
 
-    /// <summary>Opens the state of a replica on its disk; the node disposes of it.</summary>
-    public required Func<ReplicaIdentity, IStorageEngine> OpenEngine { get; init; }
+    public CatalogView Catalog => Cluster.Own.Replicas.Catalog;
 
-    /// <summary>Opens a damaged state without compactions, which would fail and stop its writes.</summary>
-    public Func<ReplicaIdentity, IStorageEngine> OpenDamagedEngine { get => field ?? OpenEngine; init; }
-
-    public required OpenReplicaLog OpenLog { get; init; }
-
-    /// <summary>Stores the state and the log of a replica that splits off. It returns false if the node has or had the
-    /// replica already.</summary>
-    public Func<ChildReplica, Task<bool>> CreateChildAsync { get; init; } =
-        static _ => throw new NotSupportedException("This node cannot copy a state.");
+    public required IReplicaStorage Storage { get; init; }
 
     /// <summary>Fetches snapshots and log entries from other nodes; null if the node never fetches any.</summary>
     public ReplicaSupply? Supply { get; init; }
@@ -41,28 +32,12 @@ public sealed record NodeParts
     /// <summary>Gives stores new data keys; null if they are not on a disk.</summary>
     public StoreRebuilder? Rebuilder { get; init; }
 
-    /// <summary>The desired voters of the groups that this node leads; null to keep the current voters.</summary>
-    public VoterPlan? Voters { get; init; }
-
-    /// <summary>
-    /// Creates the channel to the leaders of all groups from the channel to this node's own replicas. On a single node,
-    /// the two are the same.
-    /// </summary>
-    public Func<IPartitionChannel, IPartitionChannel> ReachCluster { get; init; } = static own => own;
-
-    /// <summary>Returns the statuses of the nodes that respond. The default, for a single node, queries none.</summary>
-    public Func<CancellationToken, Task<IReadOnlyList<NodeStatus>>> AskNodesAsync { get; init; }
-        = static _ => Task.FromResult<IReadOnlyList<NodeStatus>>([]);
-
     public GroupSettings Groups { get; init; } = new();
 
     public required TimeProvider Time { get; init; }
 
-    /// <summary>The wall clock for timestamps and deletions. By default, nothing compares it with others.</summary>
-    public NodeClock Clock { get => field ??= new(Time, Groups.ClockOffsetMax, Groups.DeletionDelayMax); init; }
-
-    /// <summary>Blocks until a background check may read this many more bytes.</summary>
-    public Action<int, CancellationToken> PaceCheck { get; init; } = static (_, _) => { };
+    /// <summary>The wall clock for timestamps and deletions.</summary>
+    public required NodeClock Clock { get; init; }
 
     /// <summary>Seeds the random number generators of the node's components.</summary>
     public required Random Random { get; init; }
@@ -87,12 +62,15 @@ public sealed record NodeParts
     public MemoryBudget Memory { get => field ??= new(Limits.RequestMemoryBytesMin, Time); init; }
 
     public FlushLimits Flushing { get; init; } = new();
-
-    /// <summary>The lowest term in which replicas continue; 0 unless an operator has accepted a loss here.</summary>
-    public Func<long> TermFloor { get; init; } = static () => 0;
-
-    public required ClusterDisks Disks { get; init; }
 }
+
+/// <summary>What connects a node's replicas to their cluster. <c>ClusterMember</c> creates it.</summary>
+/// <param name="Own">Serves requests from the replicas that the node opens.</param>
+/// <param name="Channel">The channel to the leaders of all groups.</param>
+/// <param name="Runs">Has the lowest term in which replicas continue after an operator has accepted a loss.</param>
+/// <param name="Voters">The desired voters of the groups that this node leads; null to keep the current ones.</param>
+public sealed record ClusterParts(
+    PartitionService Own, IPartitionChannel Channel, ClusterDisks Disks, RunLedger? Runs, VoterPlan? Voters);
 
 /// <summary>The initial settings of a cluster; for an existing cluster, those that it was created with.</summary>
 public sealed record NodeSettings
@@ -126,9 +104,3 @@ public sealed record NodeSettings
     /// </summary>
     public required IReadOnlyList<ReplicaPlacement> Replicas { get; init; }
 }
-
-/// <summary>
-/// Creates a replica's log, not yet started, for the state that it is applied to. The node disposes the log.
-/// </summary>
-/// <param name="founding">The initial voters of a new log; null if the log already exists.</param>
-public delegate IReplicatedLog OpenReplicaLog(ReplicaIdentity replica, Membership? founding, ReplicatedState state);

@@ -39,7 +39,7 @@ internal sealed class ReplicaChecker(ReplicaComposer composer) : BackgroundTask(
 
             // A verification flushes the store, and keeps its files while it runs.
             if ((condition.IsSuspected || IsDue(condition.Checks.VerifiedAtMs, NowMs, Parts.Groups.CheckInterval))
-                && !Parts.Disks.Own.IsNearlyFull && replica.Gate.TryEnter())
+                && !Parts.Cluster.Disks.Own.IsNearlyFull && replica.Gate.TryEnter())
             {
                 try
                 {

@@ -46,7 +46,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
     private readonly QuestionLimiter _questions = new();
 
     /// <summary>The replicas that are open and started.</summary>
-    public ReplicaTable Replicas { get; } = new();
+    public ReplicaTable Replicas => parts.Cluster.Own.Replicas;
 
     public ChildReplicas Children => field ??= new(parts, Replicas, events);
 
@@ -54,10 +54,10 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
 
     public ILogger Events => events;
 
-    public NodeMetrics Metrics { get; } = new();
+    public NodeMetrics Metrics => parts.Cluster.Own.Metrics;
 
     public Flusher Flusher { get; } =
-        new(parts.Flushing, parts.Disks.Own, parts.Time, parts.FlushScheduler, parts.Failed);
+        new(parts.Flushing, parts.Cluster.Disks.Own, parts.Time, parts.FlushScheduler, parts.Failed);
 
     /// <summary>
     /// Opens a replica's state and creates its components without starting them. If the engine factory throws, the
@@ -65,7 +65,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
     /// </summary>
     public GroupReplica Compose(ReplicaIdentity identity, Membership? founding, ReplicaCondition condition)
     {
-        IStorageEngine engine = (condition.IsDamaged ? parts.OpenDamagedEngine : parts.OpenEngine)(identity);
+        IStorageEngine engine = parts.Storage.OpenEngine(identity, condition.IsDamaged);
         engine.Failing = failure => condition.NoteFailure(failure.Fault, failure.Message);
         try
         {
@@ -95,7 +95,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
 
         if (failure.Fault == StoreFault.DiskFull && !condition.MustReopen)
         {
-            parts.Disks.Own.NoteFull();
+            parts.Cluster.Disks.Own.NoteFull();
             events.StoreOutOfSpace(identity.Group, failure.Message);
         }
 
@@ -121,11 +121,11 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
         }
 
         catalog.Learn(GroupSplitter.SplitsOf(state));
-        IReplicatedLog log = parts.OpenLog(identity, founding, new GroupState(state, inFlight, applied)
+        IReplicatedLog log = parts.Storage.OpenLog(identity, founding, new GroupState(state, inFlight, applied)
         {
             CreateChildAsync = entry => Children.CreateAsync(identity, state, entry),
             Condition = condition,
-            FindTermFloor = parts.TermFloor,
+            Runs = parts.Cluster.Runs,
         });
         GroupClock clock = new(parts.Clock, () => log.Members.IsAlone(identity.Replica));
         var sequencer = new GroupSequencer(new SequencerParts
@@ -161,7 +161,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
             Changes = changes,
             SchemasChanged = schemasChanged,
             Backlog = backlog,
-            Disks = parts.Disks,
+            Disks = parts.Cluster.Disks,
             Time = clock,
             Metrics = Metrics,
             Events = events,
@@ -188,9 +188,6 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
         };
     }
 
-    /// <summary>The channel to the leaders of all groups. Must be set before the first replica starts.</summary>
-    public IPartitionChannel? Cluster { get; set; }
-
     /// <summary>Starts the replica's log, sequencer and background tasks, and makes it available to requests.</summary>
     public async Task StartAsync(GroupReplica replica, CancellationToken token)
     {
@@ -212,8 +209,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
     /// <summary>Creates the background tasks of a data group's replica, in start order.</summary>
     private IReadOnlyList<BackgroundTask> CreateBackgroundTasks(GroupReplica replica)
     {
-        IPartitionChannel cluster =
-            Cluster ?? throw new InvariantBrokenException("the partition channel is set before the groups start");
+        IPartitionChannel cluster = parts.Cluster.Channel;
         replica.Consumers = new GroupConsumers(replica.Core, new ConsumerParts
         {
             Retention = replica.Retention,
@@ -309,7 +305,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
     {
         token.ThrowIfCancellationRequested();
         Metrics.CheckRead(bytes);
-        parts.PaceCheck(bytes, token);
+        parts.Storage.PaceCheckAsync(bytes, token).GetAwaiter().GetResult(); // a check has a thread of its own
     }
 
     /// <summary>Creates a generator seeded from the node's, so that each component has its own.</summary>

@@ -21,7 +21,7 @@ public sealed class ReplicaFolders(string root, NodeLog log, RocksResources reso
     private const string Incoming = ".incoming";
 
     /// <summary>Called with a group before the node's log names a new directory for it.</summary>
-    public Action<uint> Installing { get; init; } = static _ => { };
+    public required Action<uint> Installing { get; init; }
 
     /// <summary>They are in the directory <c>set-aside</c> beside the root.</summary>
     public SetAsideStores SetAside { get; } = new(Path.GetFullPath(Path.Combine(root, "..", "set-aside")));

@@ -2,6 +2,7 @@ using DynaCluster.Model.Encryption;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Cluster;
+using DynaCluster.Node.Groups;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
@@ -98,7 +99,8 @@ public sealed class EncryptionConverter : BackgroundTask
         }
 
         CatalogSnapshot catalog = _node.Host.Catalog.Current;
-        if (_node.Host.LeadsCatalog && catalog.NeedsKeyringRotation() && state.HaveReached(catalog.Nodes.Values, 1)
+        if (_node.View.Leads(CatalogAuthority.Group) && catalog.NeedsKeyringRotation()
+            && state.HaveReached(catalog.Nodes.Values, 1)
             && await _editor.RotateAsync(null, Stopping) is ApiError error)
         {
             LogOnce($"The keyring was not rotated: {error.Message}");

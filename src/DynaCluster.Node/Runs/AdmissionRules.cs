@@ -1,3 +1,4 @@
+using DynaCluster.Node.Control;
 using DynaCluster.Placement.Runs;
 using DynaCluster.Protocol;
 
@@ -5,12 +6,12 @@ namespace DynaCluster.Node.Runs;
 
 /// <summary>Decides from one round of meetings whether a node may run. It changes nothing.</summary>
 /// <param name="meetings">The responses, which may include that of the process itself.</param>
-internal sealed class AdmissionRules(RunParts parts, IReadOnlyList<Meeting> meetings)
+internal sealed class AdmissionRules(MemberContext member, IReadOnlyList<Meeting> meetings)
 {
     private const string Runbook = "See docs/runbooks/held-node.md.";
 
-    private readonly StoredRuns _stored = parts.Ledger.Current;
-    private readonly NodeDefinition _self = parts.Self;
+    private readonly StoredRuns _stored = member.Ledger.Current;
+    private readonly NodeDefinition _self = member.Self;
 
     /// <summary>The latest run record of this node that a peer has and the node lacks; null if there is none. An
     /// operator's confirmation supersedes those of earlier eras (hazard X14).</summary>
@@ -65,11 +66,11 @@ internal sealed class AdmissionRules(RunParts parts, IReadOnlyList<Meeting> meet
                 + "a node must never run, so stop this one. For a test cluster, see docs/how-to/staging-copy.md.");
         }
 
-        if (parts.Site.Length > 0 && _stored.Site.Length > 0 && parts.Site != _stored.Site)
+        if (member.Site.Length > 0 && _stored.Site.Length > 0 && member.Site != _stored.Site)
         {
             return new Doubt(
                 DoubtKind.Site,
-                $"Node {_self.Id} last ran with --site {_stored.Site}, and now has --site {parts.Site}. If it has "
+                $"Node {_self.Id} last ran with --site {_stored.Site}, and now has --site {member.Site}. If it has "
                 + $"moved and the original stays off, run `dyna node confirm` on it. {Runbook}");
         }
 
@@ -102,7 +103,7 @@ internal sealed class AdmissionRules(RunParts parts, IReadOnlyList<Meeting> meet
     public uint? FindGroupOfAccusers()
     {
         HashSet<ulong> accusers = [.. Accusers.Select(static meeting => meeting.Peer.Node)];
-        return parts.Catalog.Current.Placements.Values.OrderBy(static placement => placement.Group).FirstOrDefault(
+        return member.Catalog.Current.Placements.Values.OrderBy(static placement => placement.Group).FirstOrDefault(
             placement => placement.Replicas.Select(static replica => replica.Node).Distinct().ToArray() is var nodes
                 && 2 * nodes.Count(accusers.Contains) >= nodes.Length)?.Group;
     }
@@ -138,13 +139,13 @@ internal sealed class AdmissionRules(RunParts parts, IReadOnlyList<Meeting> meet
         if (Accusation is { } seen)
         {
             return seen.Address == _self.NodeAddress
-                && meetings.Any(meeting => meeting.Address == seen.Address && meeting.Peer.Run == parts.Ledger.Run)
+                && meetings.Any(meeting => meeting.Address == seen.Address && meeting.Peer.Run == member.Ledger.Run)
                 ? null
                 : $"it is older than the node that last ran at {seen.Address}, and does not respond there itself";
         }
 
         return _stored.Own is { } own && own.Address != _self.NodeAddress
-            && parts.Members.Any(static node => node.Storage) && !Others.Any(meeting => Vouches(meeting, own))
+            && member.Members.Any(static node => node.Storage) && !Others.Any(meeting => Vouches(meeting, own))
             ? $"its address has changed from {own.Address} to {_self.NodeAddress}, and no node at an unchanged "
                 + "address knows its latest state"
             : null;
@@ -156,11 +157,11 @@ internal sealed class AdmissionRules(RunParts parts, IReadOnlyList<Meeting> meet
     {
         Greeting peer = meeting.Peer;
         string? known = _stored.Others.Find(peer.Incarnation)?.Address
-            ?? parts.Members.FirstOrDefault(node => node.Incarnation == peer.Incarnation)?.NodeAddress;
+            ?? member.Members.FirstOrDefault(node => node.Incarnation == peer.Incarnation)?.NodeAddress;
         bool isClose = peer.Histories.Find(_self.Incarnation)?.Runs is [.., var seen] && own.Runs is [.., var last]
-            && seen.Id == last.Id && last.Ticks() <= seen.Ticks() + (ulong)parts.TicksPerMeeting + 1;
+            && seen.Id == last.Id && last.Ticks() <= seen.Ticks() + (ulong)member.TicksPerMeeting + 1;
         return known == peer.Address
-            && (peer.Coverage is { FreshVoters.Count: > 0 } || !parts.Ledger.WasInterrupted || isClose);
+            && (peer.Coverage is { FreshVoters.Count: > 0 } || !member.Ledger.WasInterrupted || isClose);
     }
 
     private bool IsMissed(RunHistory seen) => seen.Incarnation == _self.Incarnation && !_stored.Own.Reaches(seen);

@@ -1,4 +1,6 @@
 using DynaCluster.Model;
+using DynaCluster.Node.Control;
+using DynaCluster.Node.Hosting;
 using DynaCluster.Placement.Runs;
 using DynaCluster.Protocol;
 using Google.Protobuf;
@@ -9,11 +11,11 @@ namespace DynaCluster.Node.Runs;
 /// Compares run records with other processes, in both directions. Two processes exchange data only after a recent
 /// meeting in which all their run records agreed, including those of third nodes (hazard X3). Thread-safe.
 /// </summary>
-internal sealed class RunExchange(RunParts parts)
+internal sealed class RunExchange(MemberContext member, Func<IReadOnlyList<ReplicaStatus>> replicas)
 {
     private readonly Lock _merging = new();
-    private readonly string _cluster = parts.Cluster.ToString("D");
-    private readonly long _startedAt = parts.Time.GetTimestamp();
+    private readonly string _cluster = member.Cluster.ToString("D");
+    private readonly long _startedAt = member.Time.GetTimestamp();
     private volatile IReadOnlyList<Meeting> _meetings = [];
     private volatile string? _stranger;
     private volatile bool _isAdmitted;
@@ -22,8 +24,6 @@ internal sealed class RunExchange(RunParts parts)
     /// <summary>This node's last run when the latest round of meetings began, and when the one before it did.</summary>
     private volatile NodeRun? _latestRound;
     private volatile NodeRun? _previousRound;
-
-    public MetPeers Met { get; } = new(parts.Time);
 
     /// <summary>False while the node is starting or held. It then compares run records, but accepts none.</summary>
     public bool IsAdmitted { get => _isAdmitted; set => _isAdmitted = value; }
@@ -36,13 +36,13 @@ internal sealed class RunExchange(RunParts parts)
     /// </summary>
     public string? Stranger => _stranger;
 
-    public TimeSpan Pause => parts.TicksPerMeeting * Limits.RunCountPause;
+    public TimeSpan Pause => member.TicksPerMeeting * Limits.RunCountPause;
 
     /// <summary>For how long some admitted process of the cluster has always been running.</summary>
     public TimeSpan ClusterUptime
-        => parts.Time.GetElapsedTime(_startedAt) + TimeSpan.FromMilliseconds(Volatile.Read(ref _earlierUptimeMs));
+        => member.Time.GetElapsedTime(_startedAt) + TimeSpan.FromMilliseconds(Volatile.Read(ref _earlierUptimeMs));
 
-    private RunLedger Ledger => parts.Ledger;
+    private RunLedger Ledger => member.Ledger;
 
     /// <summary>Calls the addresses, and replaces <see cref="Meetings"/>.</summary>
     public async Task MeetAsync(IEnumerable<string> addresses, CancellationToken token)
@@ -60,7 +60,7 @@ internal sealed class RunExchange(RunParts parts)
             return new Greeting
             {
                 ClusterId = _cluster,
-                Retirement = parts.Catalog.Current.Recovery.Retirements
+                Retirement = member.Catalog.Current.Recovery.Retirements
                     .LastOrDefault(retirement => retirement.ClusterId == caller.ClusterId),
             };
         }
@@ -74,8 +74,8 @@ internal sealed class RunExchange(RunParts parts)
             let record = meeting.Peer.Histories.Find(caller.Incarnation)
             where record is not null && response.Histories.Find(caller.Incarnation)?.ConflictsWith(record) == true
             select record);
-        if (caller.Histories.Find(parts.Self.Incarnation) is { } seen && seen.Address == parts.Self.NodeAddress
-            && !Ledger.Current.Own.Reaches(seen) && parts.Members.All(node => node.Incarnation != caller.Incarnation))
+        if (caller.Histories.Find(member.Self.Incarnation) is { } seen && seen.Address == member.Self.NodeAddress
+            && !Ledger.Current.Own.Reaches(seen) && member.Members.All(node => node.Incarnation != caller.Incarnation))
         {
             _stranger = caller.Address;
         }
@@ -88,7 +88,7 @@ internal sealed class RunExchange(RunParts parts)
     public CancellationToken? Accept(ulong run)
         => !IsAdmitted ? null
             : run == Ledger.Run ? CancellationToken.None
-            : Met.Find(run, (2 * Pause) + Limits.MeetingDuration);
+            : member.Met.Find(run, (2 * Pause) + Limits.MeetingDuration);
 
     /// <summary>Whether a peer has recorded a recent state of this node. Run records travel together, so it then also
     /// has what this node had recorded by then. A node without a run record has nothing to record.</summary>
@@ -99,17 +99,17 @@ internal sealed class RunExchange(RunParts parts)
             return true;
         }
 
-        return peer.Histories.Find(parts.Self.Incarnation) is { Runs: [.., var recorded] } && recorded.Id == own.Id
+        return peer.Histories.Find(member.Self.Incarnation) is { Runs: [.., var recorded] } && recorded.Id == own.Id
             && (_previousRound is not { } recent || recent.Id != own.Id || recorded.Count >= recent.Count);
     }
 
     private Greeting Greet() => new()
     {
         ClusterId = _cluster,
-        Node = parts.Self.Id,
-        Incarnation = parts.Self.Incarnation,
+        Node = member.Self.Id,
+        Incarnation = member.Self.Incarnation,
         Run = Ledger.Run,
-        Address = parts.Self.NodeAddress,
+        Address = member.Self.NodeAddress,
         IsAdmitted = IsAdmitted,
         Histories = { Ledger.Records },
         ClusterUptimeMs = (long)ClusterUptime.TotalMilliseconds,
@@ -120,7 +120,7 @@ internal sealed class RunExchange(RunParts parts)
         Greeting peer;
         try
         {
-            peer = await parts.Peer(address).MeetAsync(Greet(), token);
+            peer = await member.Environment.Peer(address).MeetAsync(Greet(), token);
         }
         catch (IOException)
         {
@@ -132,7 +132,7 @@ internal sealed class RunExchange(RunParts parts)
             Ledger.Retire(retirement);
         }
 
-        if (peer.ClusterId != _cluster || parts.FormerMembers.Any(node => node.Incarnation == peer.Incarnation))
+        if (peer.ClusterId != _cluster || member.FormerMembers.Any(node => node.Incarnation == peer.Incarnation))
         {
             return null;
         }
@@ -145,7 +145,7 @@ internal sealed class RunExchange(RunParts parts)
     /// <returns>Whether the run records agree.</returns>
     private bool Hear(Greeting peer)
     {
-        if (!IsAdmitted || !peer.IsAdmitted || peer.Incarnation == parts.Self.Incarnation)
+        if (!IsAdmitted || !peer.IsAdmitted || peer.Incarnation == member.Self.Incarnation)
         {
             return false;
         }
@@ -154,9 +154,9 @@ internal sealed class RunExchange(RunParts parts)
         {
             StoredRuns known = Ledger.Current;
             if (RunRecords.Conflicts(known.Others, peer.Histories).Any()
-                || (peer.Histories.Find(parts.Self.Incarnation) is { } seen && !known.Own.Reaches(seen)))
+                || (peer.Histories.Find(member.Self.Incarnation) is { } seen && !known.Own.Reaches(seen)))
             {
-                Met.Revoke(peer);
+                member.Met.Revoke(peer);
                 return false;
             }
 
@@ -169,7 +169,7 @@ internal sealed class RunExchange(RunParts parts)
 
             // An uninformed caller could use a rolled-back node's vote, then overwrite an informed peer (hazard X3).
             Merge(peer.Histories);
-            if (Met.Note(peer, mayCall: IsInformed(peer)))
+            if (member.Met.Note(peer, mayCall: IsInformed(peer)))
             {
                 _earlierUptimeMs += Math.Max(0, peer.ClusterUptimeMs - (long)ClusterUptime.TotalMilliseconds);
                 _ = Ledger.SaveAsync(); // a new run should be on disk before this node has followed it for long
@@ -183,8 +183,8 @@ internal sealed class RunExchange(RunParts parts)
     {
         HashSet<ByteString> unwanted =
         [
-            parts.Self.Incarnation,
-            .. parts.FormerMembers.Where(static node => node.Storage || node.Replicator)
+            member.Self.Incarnation,
+            .. member.FormerMembers.Where(static node => node.Storage || node.Replicator)
                 .OrderByDescending(static node => node.Id).Skip(Limits.RemovedRunRecordsMax)
                 .Select(static node => node.Incarnation),
         ];
@@ -198,16 +198,16 @@ internal sealed class RunExchange(RunParts parts)
 
     private GroupCoverage CoverageFor(ulong caller) => new()
     {
-        CatalogRevision = parts.Catalog.Current.Revision,
+        CatalogRevision = member.Catalog.Current.Revision,
         NeededGroups =
         {
-            parts.Catalog.Current.Placements.Values
+            member.Catalog.Current.Placements.Values
                 .Where(placement => placement.Replicas.Any(one => one.Node == caller))
                 .Select(static placement => placement.Group).Union([0u]),
         },
         FreshVoters =
         {
-            from replica in parts.Replicas()
+            from replica in replicas()
             where IsAdmitted && replica is { IsVoter: true, IsFresh: true, Checks.Damage: ReplicaDamage.None }
             select new ReplicaState
             {

@@ -1,6 +1,8 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Model.Log;
+using DynaCluster.Node.Control;
+using DynaCluster.Node.Hosting;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Runs;
 using DynaCluster.Protocol;
@@ -12,11 +14,12 @@ namespace DynaCluster.Node.Runs;
 /// Admits a starting node, and keeps checking it against its peers. A node is held only before it opens its
 /// replicas, so one that is found out later restarts. Thread-safe.
 /// </summary>
-internal sealed class RunGuard(RunParts parts) : BackgroundTask(parts.Failed)
+internal sealed class RunGuard(MemberContext member, Func<IReadOnlyList<ReplicaStatus>> replicas)
+    : BackgroundTask(member.Failed)
 {
     private readonly SemaphoreSlim _turn = new(1);
     private readonly TaskCompletionSource _held = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly RunCounter _counter = new(parts);
+    private readonly RunCounter _counter = new(member);
     private HashSet<string> _called = [];
     private long _calledAt;
     private volatile Doubt? _doubt;
@@ -25,55 +28,54 @@ internal sealed class RunGuard(RunParts parts) : BackgroundTask(parts.Failed)
     private bool _wasClone;
     private bool _isMoveConfirmed;
 
-    public RunExchange Exchange { get; } = new(parts);
+    public RunExchange Exchange { get; } = new(member, replicas);
 
     public Doubt? Doubt => _doubt;
 
     /// <summary>Completes when the node is first held.</summary>
     public Task Held => _held.Task;
 
-    private RunLedger Ledger => parts.Ledger;
+    private RunLedger Ledger => member.Ledger;
 
-    private AdmissionRules Rules => new(parts, Exchange.Meetings);
+    private AdmissionRules Rules => new(member, Exchange.Meetings);
 
     /// <summary>Completes when the node may open its replicas. Its node port must be listening.</summary>
-    /// <param name="tasks">Receives the background tasks, and the last save.</param>
-    public async Task AdmitAsync(ComponentStack tasks, CancellationToken token)
+    public async Task AdmitAsync(CancellationToken token)
     {
         while (!await InTurnAsync(() => TryAdmitAsync(token)))
         {
-            await Task.Delay(Limits.RunCountPause, parts.Time, token);
+            await Task.Delay(Limits.RunCountPause, member.Time, token);
         }
 
-        tasks.OnStop(async () => await Ledger.CloseAsync());
-        tasks.Start(_counter);
+        member.Components.OnStop(async () => await Ledger.CloseAsync());
+        member.Components.Start(_counter);
 
         // The peers learn of this run now, so that they accept its first connections.
         await Exchange.MeetAsync([.. Exchange.Meetings.Select(static meeting => meeting.Address)], token);
-        tasks.Start(this);
+        member.Components.Start(this);
     }
 
     /// <summary>Accepts the present doubt, and only that one.</summary>
     public Task<ConfirmNodeResponse> ConfirmAsync(bool acceptsLoss, CancellationToken token) => InTurnAsync(async () =>
     {
         await CheckAsync(token);
-        ConfirmNodeResponse response = new() { Node = parts.Self.Id };
+        ConfirmNodeResponse response = new() { Node = member.Self.Id };
         if (_isEnding)
         {
-            response.Refusal = $"Node {parts.Self.Id} is restarting. Check it with `dyna status` in a moment.";
+            response.Refusal = $"Node {member.Self.Id} is restarting. Check it with `dyna status` in a moment.";
         }
         else if (_doubt is { } doubt && (response.Refusal = FindObjection(doubt, acceptsLoss)).Length == 0)
         {
             if (Accept(doubt.Kind) is not { } outcome)
             {
-                response.Refusal = $"Node {parts.Self.Id} cannot write to its data directory. Check the disk.";
+                response.Refusal = $"Node {member.Self.Id} cannot write to its data directory. Check the disk.";
                 return response;
             }
 
             response.Outcome = await Ledger.SaveAsync() || _isEnding
                 ? outcome
                 : $"{outcome} That could not be saved, so the next start may need it again. Check the disk.";
-            parts.Events.NodeConfirmed(response.Outcome);
+            member.Events.NodeConfirmed(response.Outcome);
             await JudgeAsync();
             response.Remaining = _isEnding ? "" : _doubt is { Holds: true } next ? next.Text : "";
         }
@@ -83,8 +85,8 @@ internal sealed class RunGuard(RunParts parts) : BackgroundTask(parts.Failed)
 
     protected override async Task ActAsync()
     {
-        await Task.Delay(parts.Members.Any() ? Limits.MaintenancePause : Limits.RunCountPause, parts.Time, Stopping);
-        if (parts.Time.GetElapsedTime(_calledAt) >= Exchange.Pause || !_called.IsSupersetOf(FindAddresses()))
+        await Task.Delay(member.Members.Any() ? Limits.MaintenancePause : Limits.RunCountPause, member.Time, Stopping);
+        if (member.Time.GetElapsedTime(_calledAt) >= Exchange.Pause || !_called.IsSupersetOf(FindAddresses()))
         {
             await InTurnAsync(() => CheckAsync(Stopping));
         }
@@ -110,7 +112,7 @@ internal sealed class RunGuard(RunParts parts) : BackgroundTask(parts.Failed)
             return false;
         }
 
-        Ledger.Change(all => (all.IsRunning, all.Site) = (true, parts.Site.Length > 0 ? parts.Site : all.Site));
+        Ledger.Change(all => (all.IsRunning, all.Site) = (true, member.Site.Length > 0 ? member.Site : all.Site));
         await _counter.CountAsync();
         return Exchange.IsAdmitted = true;
     }
@@ -120,7 +122,7 @@ internal sealed class RunGuard(RunParts parts) : BackgroundTask(parts.Failed)
     {
         if (!_isEnding)
         {
-            (_called, _calledAt) = ([.. FindAddresses()], parts.Time.GetTimestamp());
+            (_called, _calledAt) = ([.. FindAddresses()], member.Time.GetTimestamp());
             Task<string?> probe = ProbeAsync(token);
             await Task.WhenAll(Exchange.MeetAsync(_called, token), probe);
             _original = await probe;
@@ -157,8 +159,9 @@ internal sealed class RunGuard(RunParts parts) : BackgroundTask(parts.Failed)
         {
             TryRebuild(others, rules.IsMerelyOld);
         }
-        else if (parts.Members.All(node => Exchange.Meetings.Any(meeting => meeting.Peer.Incarnation == node.Incarnation
-            && meeting.Peer.Histories.Find(parts.Self.Incarnation)?.Runs is [.., var last] && last.Id == Ledger.Run)))
+        else if (member.Members.All(node => Exchange.Meetings.Any(meeting
+            => meeting.Peer.Incarnation == node.Incarnation
+            && meeting.Peer.Histories.Find(member.Self.Incarnation)?.Runs is [.., var last] && last.Id == Ledger.Run)))
         {
             Ledger.NoteRecorded();
         }
@@ -173,7 +176,7 @@ internal sealed class RunGuard(RunParts parts) : BackgroundTask(parts.Failed)
 
         if (doubt is not null && doubt != _doubt)
         {
-            parts.Events.NodeDoubted(doubt.Kind.ToString(), doubt.Text);
+            member.Events.NodeDoubted(doubt.Kind.ToString(), doubt.Text);
         }
 
         _doubt = doubt;
@@ -181,32 +184,32 @@ internal sealed class RunGuard(RunParts parts) : BackgroundTask(parts.Failed)
 
     private bool TryRebuild(Meeting[] others, bool deletes)
     {
-        bool hasSource = others.Any(other => other.Peer.Incarnation != parts.Self.Incarnation
+        bool hasSource = others.Any(other => other.Peer.Incarnation != member.Self.Incarnation
             && other.Peer.Coverage?.FreshVoters.Any(static voter => voter.Group == 0) == true);
-        if (!parts.Events.Allows(hasSource, "rebuild this node", "another node has a current voter of the catalog")
-            || !parts.Events.Allows(!deletes || !Exchange.IsAdmitted, "wipe this node", "a serving node is not wiped"))
+        if (!member.Events.Allows(hasSource, "rebuild this node", "another node has a current voter of the catalog")
+            || !member.Events.Allows(!deletes || !Exchange.IsAdmitted, "wipe this node", "a serving node is not wiped"))
         {
             return false;
         }
 
         RebuildPlan plan = new()
         {
-            Incarnation = parts.Self.Incarnation,
+            Incarnation = member.Self.Incarnation,
             Seeds = { others.Select(static meeting => meeting.Address) },
-            KeptAs = FormattableString.Invariant($"node-{parts.Self.Id}-{Ledger.Run:x16}"),
+            KeptAs = FormattableString.Invariant($"node-{member.Self.Id}-{Ledger.Run:x16}"),
             Deletes = deletes,
         };
         try
         {
-            parts.PlanRebuild(plan);
+            member.Environment.PlanRebuild(plan);
         }
         catch (IOException e)
         {
-            parts.Events.RebuildWaits(e.Message);
+            member.Events.RebuildWaits(e.Message);
             return false;
         }
 
-        parts.Events.NodeRebuilds(parts.Self.Id, deletes ? "deleted" : $"kept in set-aside/{plan.KeptAs}");
+        member.Events.NodeRebuilds(member.Self.Id, deletes ? "deleted" : $"kept in set-aside/{plan.KeptAs}");
         End();
         return true;
     }
@@ -214,7 +217,7 @@ internal sealed class RunGuard(RunParts parts) : BackgroundTask(parts.Failed)
     private void End()
     {
         (_isEnding, Exchange.IsAdmitted) = (true, false);
-        parts.Restart();
+        member.Environment.Restart();
     }
 
     /// <returns>Empty if the doubt may be accepted.</returns>
@@ -222,13 +225,13 @@ internal sealed class RunGuard(RunParts parts) : BackgroundTask(parts.Failed)
     {
         DoubtKind.Clone => doubt.Text,
         DoubtKind.RolledBack when Rules.FindGroupOfAccusers() is { } group
-            => $"Node {parts.Self.Id} was rolled back, and group {group} has no majority without the nodes that have "
+            => $"Node {member.Self.Id} was rolled back, and group {group} has no majority without the nodes that have "
                 + "seen its later state. Start all nodes. If this one is then not rebuilt, salvage the cluster: see "
                 + "docs/runbooks/lost-quorum.md.",
         DoubtKind.Conflict when !AdmissionRules.CanDoWithoutThisNode(Rules.Opponents)
             => $"{doubt.Text} This node cannot give way, because the other side has no quorum without it.",
         DoubtKind.RolledBack when !acceptsLoss
-            => $"Node {parts.Self.Id} was rolled back. Confirming it discards the writes that were acknowledged after "
+            => $"Node {member.Self.Id} was rolled back. Confirming it discards the writes that were acknowledged after "
                 + "its copy was made. Add --accept-loss to do so, or keep them with a salvage: see "
                 + "docs/runbooks/held-node.md.",
         DoubtKind.Conflict when !acceptsLoss
@@ -246,10 +249,10 @@ internal sealed class RunGuard(RunParts parts) : BackgroundTask(parts.Failed)
                 Ledger.Change(static all => (all.LiftedAtMs, all.Retirement) = (all.Retirement.AtMs, null));
                 return "It may run although its cluster was retired.";
             case DoubtKind.Site or DoubtKind.Moved:
-                Ledger.Change(all => all.Site = parts.Site.Length > 0 ? parts.Site : all.Site);
+                Ledger.Change(all => all.Site = member.Site.Length > 0 ? member.Site : all.Site);
                 _isMoveConfirmed = true;
-                return $"It runs at {parts.Self.NodeAddress}. Never start the original again.";
-            case DoubtKind.RolledBack when !parts.Events.Allows(
+                return $"It runs at {member.Self.NodeAddress}. Never start the original again.";
+            case DoubtKind.RolledBack when !member.Events.Allows(
                 Ledger.Current.Accusation?.Era >= (Ledger.Current.Own?.Era ?? 0), "accept the loss", "eras only rise"):
                 return null;
             case DoubtKind.RolledBack:
@@ -270,27 +273,27 @@ internal sealed class RunGuard(RunParts parts) : BackgroundTask(parts.Failed)
     {
         all.Own ??= new RunHistory
         {
-            Incarnation = parts.Self.Incarnation,
-            Node = parts.Self.Id,
-            Address = parts.Self.NodeAddress,
+            Incarnation = member.Self.Incarnation,
+            Node = member.Self.Id,
+            Address = member.Self.NodeAddress,
         };
         (all.Own.Era, all.Accusation) = (all.Accusation.Era + 1, null);
         all.Others.Clear();
-        all.TermFloor = Math.Max(all.TermFloor, TermEras.FirstTermAt(parts.Time.GetUtcNow()));
+        all.TermFloor = Math.Max(all.TermFloor, TermEras.FirstTermAt(member.Time.GetUtcNow()));
     }
 
     /// <summary>The members' addresses by every source. The seeds help while a member may have moved.</summary>
     private IEnumerable<string> FindAddresses()
     {
-        NodeDefinition[] members = [.. parts.Members];
+        NodeDefinition[] members = [.. member.Members];
         bool knowsAll = members.Length > 0 && Array.TrueForAll(
             members, node => Exchange.Meetings.Any(meeting => meeting.Peer.Incarnation == node.Incarnation));
-        IEnumerable<string> others = members.SelectMany(node => (string[])[node.NodeAddress, Exchange.Met.Locate(node)])
+        IEnumerable<string> others = members.SelectMany(node => (string[])[node.NodeAddress, member.Met.Locate(node)])
             .Concat(Ledger.Current.Others.ExceptBy(
-                    parts.FormerMembers.Select(static node => node.Incarnation), static record => record.Incarnation)
+                    member.FormerMembers.Select(static node => node.Incarnation), static record => record.Incarnation)
                 .Select(static record => record.Address))
-            .Concat(knowsAll && Exchange.IsAdmitted ? [] : parts.Seeds)
-            .Append(Exchange.Stranger).OfType<string>().Except([parts.Self.NodeAddress]);
+            .Concat(knowsAll && Exchange.IsAdmitted ? [] : member.Seeds)
+            .Append(Exchange.Stranger).OfType<string>().Except([member.Self.NodeAddress]);
         return Exchange.IsAdmitted ? others : others.Union(FindOwnAddresses());
     }
 
@@ -301,10 +304,10 @@ internal sealed class RunGuard(RunParts parts) : BackgroundTask(parts.Failed)
         StoredRuns stored = Ledger.Current;
         string?[] addresses =
         [
-            parts.Catalog.Current.Nodes.GetValueOrDefault(parts.Self.Id)?.NodeAddress, stored.Own?.Address,
-            stored.Accusation?.Address, parts.Self.NodeAddress,
+            member.Catalog.Current.Nodes.GetValueOrDefault(member.Self.Id)?.NodeAddress, stored.Own?.Address,
+            stored.Accusation?.Address, member.Self.NodeAddress,
         ];
-        return parts.Members.Any() || Exchange.Stranger is not null ? addresses.OfType<string>().Distinct() : [];
+        return member.Members.Any() || Exchange.Stranger is not null ? addresses.OfType<string>().Distinct() : [];
     }
 
     /// <summary>It uses Hello, to which an earlier version responds too.</summary>
@@ -315,8 +318,8 @@ internal sealed class RunGuard(RunParts parts) : BackgroundTask(parts.Failed)
         {
             try
             {
-                HelloResponse hello = await parts.Peer(address).IdentifyAsync(token);
-                return hello.Incarnation == parts.Self.Incarnation && hello.Run != Ledger.Run ? address : null;
+                HelloResponse hello = await member.Environment.Peer(address).IdentifyAsync(token);
+                return hello.Incarnation == member.Self.Incarnation && hello.Run != Ledger.Run ? address : null;
             }
             catch (IOException)
             {

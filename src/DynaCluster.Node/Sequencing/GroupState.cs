@@ -1,5 +1,6 @@
 using DynaCluster.Consensus;
 using DynaCluster.Model.Log;
+using DynaCluster.Placement.Runs;
 using DynaCluster.Storage.Entries;
 using DynaCluster.Storage.Partitions;
 using DynaCluster.Telemetry.Traces;
@@ -22,9 +23,9 @@ internal sealed class GroupState(PartitionState state, EntriesInFlight inFlight,
     public ReplicaCondition? Condition { get; init; }
 
     /// <summary>A held node composes its replicas before it is confirmed, and opens their logs afterwards.</summary>
-    public Func<long> FindTermFloor { get; init; } = static () => 0;
+    public required RunLedger? Runs { private get; init; }
 
-    public override long TermFloor => FindTermFloor();
+    public override long TermFloor => Runs?.Current.TermFloor ?? 0;
 
     public override bool IsDamaged => Condition?.IsDamaged == true;
 

@@ -44,7 +44,7 @@ internal sealed class JobRole : IJobHost, IAsyncDisposable
     {
         (_node, _setup) = (node, setup);
         TransferThrottle busy = new(JobPacer.BusyBytesPerSecond(Environment.ProcessorCount), TimeProvider.System);
-        _pacer = new(() => node.Host.Activity, busy.WaitAsync, TimeProvider.System);
+        _pacer = new(() => node.Host.Partitions.Activity, busy.WaitAsync, TimeProvider.System);
         _context = new JobContext
         {
             Node = node.Identity.Node,

@@ -67,8 +67,7 @@ public static class Roles
             Zone = options.Zone,
             StretchZones = options.Stretch,
             Site = options.Site,
-            Restart = restart,
-            KeepingRunRecord = () => folder.RequireReader(FolderManifest.RunRecordReader),
+            Owner = new NodeOwner(options, folder, secrets.Keys, site, restart),
             IsStorage = options.IsStorage,
             IsReplicator = options.IsReplicator,
             AdvertisedHost = options.GrpcHost,
@@ -82,13 +81,6 @@ public static class Roles
             Version = ServerVersion.Text,
             HoldsLevel = options.HoldsLevel,
             MapsOnFirstCall = (options.IsEphemeral || options.Local is not null) && options.Join.Count == 0,
-            Identified = identity =>
-            {
-                folder.Complete(identity.DataGroups);
-                folder.RequireReader(options.Stretch.Count > 0 ? FolderManifest.StrongReader : 0);
-                site.NoteIdentified(folder.IsNew);
-                StartupKeys.Attach(secrets.Keys, folder, options, identity.Node == DiskNode.FounderId);
-            },
             GrpcAddress = NodeAddresses.Format(options.GrpcHost, grpcPort),
             HttpAddress = options.Port == 0 || !options.IsRouter
                 ? ""
@@ -97,7 +89,6 @@ public static class Roles
             Groups = GroupSettingsOf(options, kinesis),
             Elasticity = options.Elasticity,
             MemoryBytes = options.MemoryBytes ?? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes,
-            TakingSplitGroup = () => folder.RequireReader(FolderManifest.SplitReader),
             Time = new BootTime(),
             Random = random,
             ReserveBytes = options.DiskReserveBytes,
@@ -181,7 +172,7 @@ public static class Roles
             Gateways = gateways,
             Expressions = new ExpressionCompiler(),
             Memory = node.Memory,
-            Capacity = node.Host.Capacity,
+            Capacity = node.Host.Partitions.Capacity,
             LargeReads = node.LargeReads,
             Buckets = stores.OpenBuckets(node.Space),
             HasArchive = options.IsStorage || options.Backups.Archive is not null,
@@ -226,7 +217,7 @@ public static class Roles
             Log = logging.CreateLogger("DynaCluster.Capacity"),
             Failed = failed,
         };
-        return new CapacityTasks(node.Host.Capacity, context, node.LargeReads);
+        return new CapacityTasks(node.Host.Partitions.Capacity, context, node.LargeReads);
     }
 
     public static RegionReplicator CreateReplicator(
@@ -239,7 +230,7 @@ public static class Roles
             Client = CreateClient(node, random),
             GatewayClient = CreateClient(node, random, retriesMax: Limits.GatewayRetriesMax),
             Gateways = gateways,
-            Meters = node.Host.Capacity.Meters,
+            Meters = node.Host.Partitions.Capacity.Meters,
             Runs = node.Runs,
             Connect = region => new RegionClient(
                 EndpointOrder.Of(region, node.Identity.Node), TimeProvider.System, trust.TlsTo(region)),
@@ -265,7 +256,7 @@ public static class Roles
 
     public static PartitionClient CreateClient(
         ClusterNode node, Random random, IPartitionChannel? through = null, int retriesMax = Limits.RoutingRetriesMax)
-        => new(through ?? node.Partitions, node, TimeProvider.System, new Random(random.Next()), retriesMax);
+        => new(through ?? node.Partitions, node.View, TimeProvider.System, new Random(random.Next()), retriesMax);
 
     private static GroupSettings GroupSettingsOf(ServerOptions options, IKinesisEndpoint? kinesis) => new()
     {

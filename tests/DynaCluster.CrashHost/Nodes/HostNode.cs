@@ -4,11 +4,14 @@ using DynaCluster.Consensus;
 using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Consensus.Ports;
+using DynaCluster.Consensus.Replication;
 using DynaCluster.Consensus.Snapshots;
 using DynaCluster.CrashHost.Wire;
 using DynaCluster.Model;
 using DynaCluster.Model.Files;
+using DynaCluster.Node.Groups;
 using DynaCluster.Node.Hosting;
+using DynaCluster.Node.Sequencing;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using DynaCluster.Storage.Engines;
@@ -60,7 +63,10 @@ public sealed partial class HostNode : IAsyncDisposable
             s_cluster, Path.Combine(options.Folder, "shelf"), TimeProvider.System,
             new TransferThrottle(options.SnapshotBytesPerSecond, TimeProvider.System));
         _folders = new ReplicaFolders(
-            Path.Combine(options.Folder, "groups"), _log, _resources, TimeProvider.System);
+            Path.Combine(options.Folder, "groups"), _log, _resources, TimeProvider.System)
+        {
+            Installing = static _ => { },
+        };
         _supply = new DiskReplicaSupply(s_cluster, _links.Directory, _log, _folders, TimeProvider.System)
         {
             Space = FreeSpace.Unlimited,
@@ -114,14 +120,10 @@ public sealed partial class HostNode : IAsyncDisposable
         },
         new NodeParts
         {
-            OpenEngine = _folders.OpenState,
-            OpenLog = (replica, founding, state) => _groups[replica.Group] = new RaftGroup(
-                new RaftNode(_log, _links, TimeProvider.System, _shelf), replica, founding ?? new Membership(), state,
-                _folders.Current(replica.Group)),
+            Cluster = Connect(),
+            Storage = new Storage(this),
             Supply = _supply,
-            Voters = new HostVoterPlan(_places, _shelf),
-            ReachCluster = _ => _cluster,
-            Disks = new(1, FreeSpace.Unlimited, new(), TimeProvider.System),
+            Clock = new(TimeProvider.System, Limits.ClockOffsetMax, Limits.DeletionDelayMax),
             Time = TimeProvider.System,
             Random = new Random(_options.Node),
             Logging = _logging,
@@ -165,5 +167,41 @@ public sealed partial class HostNode : IAsyncDisposable
         PartitionAnswer answer = new();
         answer.Set(request, await _host.Partitions.SendAsync(request, CancellationToken.None));
         return answer.ToByteArray();
+    }
+
+    private ClusterParts Connect()
+    {
+        PartitionService own = new(
+            new ReplicaTable(new()), new(), TimeProvider.System, _logging.CreateLogger("DynaCluster.Node"),
+            static _ => Task.FromResult<IReadOnlyList<Protocol.NodeStatus>>([]));
+        ClusterDisks disks = new(0, FreeSpace.Unlimited, new(), TimeProvider.System);
+        return new ClusterParts(own, _cluster, disks, Runs: null, new HostVoterPlan(_places, _shelf));
+    }
+
+    /// <summary>Remembers the logs that it opens, for the control lines.</summary>
+    private sealed class Storage(HostNode node) : IReplicaStorage
+    {
+        private readonly DiskReplicaStorage _disk = new(
+            node._folders, new(node._log, node._links, TimeProvider.System, node._shelf) { Fitness = new AlwaysFit() },
+            checks: []);
+
+        public IStorageEngine OpenEngine(ReplicaIdentity replica, bool isDamaged)
+            => _disk.OpenEngine(replica, isDamaged);
+
+        public IReplicatedLog OpenLog(ReplicaIdentity replica, Membership? founding, ReplicatedState state)
+            => node._groups[replica.Group] = (RaftGroup)_disk.OpenLog(replica, founding, state);
+
+        public Task<bool> CreateChildAsync(ChildReplica child) => _disk.CreateChildAsync(child);
+
+        public Task PaceCheckAsync(int bytes, CancellationToken token) => _disk.PaceCheckAsync(bytes, token);
+    }
+
+    private sealed class AlwaysFit : ILeaderFitness
+    {
+        public bool MayLead => true;
+
+        public bool MustStepDown(Membership members) => false;
+
+        public bool PausesFollower(ulong replica) => false;
     }
 }

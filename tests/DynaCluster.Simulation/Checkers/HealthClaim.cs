@@ -92,7 +92,8 @@ internal sealed class HealthClaim(SimulatedCluster cluster)
     private bool Claims(SimulatedNode asked) => asked.Serving is { Control: { } control }
         && cluster.Forms.ClaimsTolerance(ClusterSurvey.Compose(
             control.Catalog.Current,
-            [.. cluster.Serving.Where(control.Calls.Connects).Select(static life => life.Control!.Status())]));
+            [.. cluster.Serving.Where(control.Calls.Connects)
+                .Select(static life => life.Control!.Member.ReportStatus())]));
 
     private async Task RequireClaimAsync()
     {

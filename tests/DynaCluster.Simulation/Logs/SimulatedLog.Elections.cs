@@ -16,7 +16,7 @@ public sealed partial class SimulatedLog
 
     private long Now => Network.Process.Time.GetTimestamp();
 
-    private bool IsFit => MayLead() && !MustStepDown(Log.Members) && !_state.IsDamaged;
+    private bool IsFit => Fitness.MayLead && !Fitness.MustStepDown(Log.Members) && !_state.IsDamaged;
 
     private void BeginElections()
     {
@@ -70,7 +70,7 @@ public sealed partial class SimulatedLog
             return;
         }
 
-        if (isTrial && (MustStepDown(Log.Members) || (!IsFit && Now - _heardAt < Timing.Deference.Ticks)))
+        if (isTrial && (Fitness.MustStepDown(Log.Members) || (!IsFit && Now - _heardAt < Timing.Deference.Ticks)))
         {
             return;
         }

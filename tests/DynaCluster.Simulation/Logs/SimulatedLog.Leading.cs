@@ -71,7 +71,7 @@ public sealed partial class SimulatedLog
             heard.Note(voter, Now - heardAt < QuorumPatience.Ticks);
         }
 
-        if (!heard.IsWon || MustStepDown(Log.Members))
+        if (!heard.IsWon || Fitness.MustStepDown(Log.Members))
         {
             StepDown();
             return;

@@ -67,11 +67,7 @@ public sealed partial class SimulatedLog : IReplicatedLog
     /// <summary>Serves this log to learners; null if none fetches from it.</summary>
     public SnapshotStore? Snapshots { get; init; }
 
-    /// <inheritdoc cref="RaftNode.MayLead"/>
-    public Func<bool> MayLead { get; init; } = static () => true;
-
-    /// <inheritdoc cref="RaftNode.MustStepDown"/>
-    public Func<Membership, bool> MustStepDown { get; init; } = static _ => false;
+    public ILeaderFitness Fitness { get; init; } = new ScriptedFitness();
 
     public IReadOnlyList<ulong> ForgetfulVoters => _log?.ForgetfulVoters ?? [];
 

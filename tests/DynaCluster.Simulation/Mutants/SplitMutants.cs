@@ -20,8 +20,8 @@ public static class SplitMutants
         forms with { HasSlowReads = true },
         static (_, life, request) =>
         {
-            if (request is IReplicaRead { Target: { } target } && life.Host!.Leads(target.Group)
-                && life.Host.MeasureLoad(target.Group)?.RangeEpoch == target.RangeEpoch)
+            if (request is IReplicaRead { Target: { } target } && life.Host!.Open.Leads(target.Group)
+                && life.Host.Open.MeasureLoad(target.Group)?.RangeEpoch == target.RangeEpoch)
             {
                 target.RangeEpoch = 0;
             }

@@ -3,6 +3,7 @@ using DynaCluster.Consensus.Logs;
 using DynaCluster.Jobs.Services;
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
+using DynaCluster.Node.Groups;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Replication;
@@ -35,6 +36,8 @@ public sealed class NodeLife(SimulatedProcess process, int node)
 
     /// <summary>Null until it is open.</summary>
     internal NodeLog? Log { get; set; }
+
+    internal GroupSettings Groups { get; init; } = new();
 
     /// <summary>Null in a scripted cluster.</summary>
     internal NodeControl? Control { get; set; }

@@ -18,11 +18,11 @@ internal sealed class NodeRuns
     private readonly Dictionary<ulong, (CancellationToken Revoked, long UsedAt)> _streams = [];
     private readonly List<(DiskMoment Moment, long At)> _seen = [];
     private readonly TimeProvider _time;
+    private readonly NodeControl _control;
 
-    /// <param name="compose">Returns the other dependencies.</param>
-    public NodeRuns(SimulatedDisk disk, ulong run, TimeProvider time, Func<RunLedger, RunParts> compose)
+    public NodeRuns(SimulatedDisk disk, ulong run, TimeProvider time, NodeControl control)
     {
-        _time = time;
+        (_time, _control) = (time, control);
         Ledger = new RunLedger(disk.Runs, run, async runs =>
         {
             DiskMoment[] seen =
@@ -31,12 +31,11 @@ internal sealed class NodeRuns
             _seen.RemoveRange(0, seen.Length);
             Reported = runs.Own is null ? null : disk.Moment;
         });
-        Guard = new RunGuard(compose(Ledger));
     }
 
     public RunLedger Ledger { get; }
 
-    public RunGuard Guard { get; }
+    public RunGuard Guard => _control.Member.Guard;
 
     /// <summary>The last save that this process has completed with a run record; null if there is none.</summary>
     private DiskMoment? Reported { get; set; }

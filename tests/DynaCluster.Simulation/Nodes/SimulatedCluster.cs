@@ -160,10 +160,6 @@ public sealed class SimulatedCluster
             .Select(life => ((SimulatedProcess, SimulatedLog)?)(life.Process, life.Logs[group]))
             .FirstOrDefault();
 
-    /// <summary>The id of the node that a process takes for a group's leader; 0 if it knows none.</summary>
-    internal ulong LeaderFor(NodeLife life, uint group)
-        => life.Control?.LeaderOf(group) ?? Serving.FirstOrDefault(one => one.LogOf(group)?.Leads == true)?.Id ?? 0;
-
     /// <summary>The serving node whose replica of a group has applied the fewest entries.</summary>
     internal NodeLife? FurthestBehind(uint group)
         => Serving.Where(life => life.LogOf(group) is not null).MinBy(life => life.Logs[group].AppliedIndex);

@@ -30,7 +30,7 @@ internal sealed class SimulatedLink(SimulatedCluster cluster, NodeCalls calls, s
                 {
                     await Task.Delay(delay, life.Process.Time, CancellationToken.None);
                     IPartitionChannel? next = relayTo == 0
-                        ? life.Host!.ForOtherNodes // it listens
+                        ? life.Host!.Partitions.ForOtherNodes // it listens
                         : life.Control?.DirectLinkTo(relayTo);
                     return next is null
                         ? sent.Refused(new RequestError { Fate = RequestFate.NotApplied })

@@ -101,7 +101,7 @@ public sealed partial class SimulatedNode
             {
                 JoinResponse response = await calls.CallAsync(
                     calls.Find(Seeds[_world.Random.Next(Seeds.Count)]),
-                    async seed => await seed.Control!.AdmitAsync(request), // it listens
+                    async seed => await seed.Control!.Member.Admission.AdmitAsync(request, default), // it listens
                     ClusterClient.ClusterJoinDuration, CancellationToken.None);
                 _definition = response.Refusal.Length == 0
                     ? response.Node?.Clone()

@@ -8,6 +8,7 @@ using DynaCluster.Node.Expiry;
 using DynaCluster.Node.Groups;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Node.Sequencing;
+using DynaCluster.Protocol;
 using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Disks;
 using DynaCluster.Simulation.Logs;
@@ -72,7 +73,7 @@ public sealed partial class SimulatedNode
             process.Time.Pace = _world.Random.Next(PaceMin, PaceMax + 1);
         }
 
-        NodeLife life = new(process, Number);
+        NodeLife life = new(process, Number) { Groups = GroupSettingsOf(process) };
         _life = life;
         process.Post(_ => RunAsync(life), null);
     }
@@ -101,8 +102,7 @@ public sealed partial class SimulatedNode
         {
             await (life.Jobs?.Driver.DisposeAsync() ?? ValueTask.CompletedTask);
             await (life.Replicator?.DisposeAsync() ?? ValueTask.CompletedTask);
-            await (life.Control?.DisposeAsync() ?? ValueTask.CompletedTask);
-            await host.DisposeAsync();
+            await (life.Control?.Member.DisposeAsync() ?? host.DisposeAsync());
             return true;
         });
         Task first = await Task.WhenAny(stopping, Task.Delay(TimeSpan.FromSeconds(30), _world.Time));
@@ -163,9 +163,7 @@ public sealed partial class SimulatedNode
         try
         {
             BeginRebuild();
-            life.Control = _cluster.Forms.HasController
-                ? new NodeControl(_cluster, life, await JoinAsync(life), fault => Stop(life, "a task failed", fault))
-                : null;
+            NodeDefinition? joined = _cluster.Forms.HasController ? await JoinAsync(life) : null;
             ILogStore store = _cluster.Forms.OpenStore(Disk, life.Process.Time);
             NodeLog log = new(store, (message, cause) => Stop(life, message, cause))
             {
@@ -178,21 +176,11 @@ public sealed partial class SimulatedNode
             _ = new NodeLogFlow(log, life.Process);
             await RestoreAsync(log);
             life.Log = log;
-            life.Host = Compose(life, log);
-            life.View = ScriptedView.Of(life.Host.Catalog) with
-            {
-                Timing = log.Timing,
-                Leading = life.Host.Leads,
-                Leaders = group => _cluster.LeaderFor(life, group),
-                Unreachable = node => life.Control?.IsUnreachable(node, TimeSpan.FromSeconds(2))
-                    ?? (_cluster.Nodes[(int)node - 1].Serving is null
-                        || !_cluster.Network.Connects(Number, (int)node - 1)),
-            };
-            await (life.Control?.StartAsync(this) ?? life.Host.StartAsync(CancellationToken.None));
+            await (joined is null ? StartScriptedAsync(life) : StartMemberAsync(life, joined));
             life.IsReady = true;
             life.Replicator = _cluster.Replicates?.Invoke(life);
             life.Replicator?.Start();
-            life.Jobs = _cluster.Forms.Backups is { } backups ? ComposeJobs(life, life.Host, backups) : null;
+            life.Jobs = _cluster.Forms.Backups is { } backups ? ComposeJobs(life, life.Host!, backups) : null;
             life.Jobs?.Driver.Start();
             _world.Trace.Add($"{life.Process.Name} serves");
         }
@@ -205,136 +193,6 @@ public sealed partial class SimulatedNode
         {
             _cluster.Found(Checker.None, $"{life.Process.Name} does not start: {fault}");
         }
-    }
-
-    private NodeHost Compose(NodeLife life, NodeLog log)
-    {
-        (SimulatedProcess process, NodeControl? control) = (life.Process, life.Control);
-        NodeForms forms = _cluster.Forms;
-        ReplicaLinks? links = forms.Nodes == 1 ? null : new ReplicaLinks(
-            _cluster.Network, Number, process,
-            control is null ? _cluster.Directory.Find : (_, replica) => control.FindNodeOf(replica))
-        {
-            Timing = forms.Timing,
-            Run = control?.Runs.Ledger.Run ?? 0,
-            Accepts = run => control?.Runs.Accepts(run) != false,
-        };
-        SlowReads? slow = log.DiskReads as SlowReads;
-        return new NodeHost(
-            new NodeSettings
-            {
-                ClusterId = _cluster.Id,
-                Region = forms.Region,
-                Account = Account,
-                DataGroups = forms.DataGroups,
-                First = Id == DiskNode.FounderId ? _definition : null,
-                Replicas = control is not null ? FindReplicas(log.Store) : [.. _replicas.Values
-                    .Where(one => one.Group <= forms.DataGroups || GroupLog.FindIdentity(log.Store, one.Group) == one)
-                    .Select(one => new ReplicaPlacement(one) { Founding = _cluster.Founding(one.Group) })],
-            },
-            new NodeParts
-            {
-                Catalog = control?.Catalog ?? new(),
-                OpenEngine = replica => life.Engines[replica.Group] = OpenEngine(replica.Group, log, slow),
-                DiskReads = log.DiskReads,
-                OpenLog = (replica, founding, state) => forms.OpenLog(new LogOpening(
-                    replica.Group,
-                    state,
-                    _world.Random,
-                    shown => OpenLog(
-                        life, log, links, Watched(replica, shown, life.Engines[replica.Group], log), founding))),
-                ReachCluster = own => life.Partitions = control?.ReachCluster(own)
-                    ?? (forms.Nodes > 1 ? ClusterChannel.Of(_cluster, life) : own),
-                Supply = control is null ? null : new SimulatedSupply(this, control, log, _world.Random),
-                Voters = control is null ? null : new CatalogVoterPlan(control.Catalog, control.Snapshots),
-                CreateChildAsync = child => CreateChildAsync(life, log, child),
-                Groups = GroupSettingsOf(process),
-                Time = process.Time,
-                Clock = forms.HasFaultyNodes && control is not null
-                    ? control.Clock
-                    : new(process.Time, Limits.ClockOffsetMax, deletionDelayMax: TimeSpan.Zero),
-                Random = new Random(_world.Random.Next()),
-                Logging = new NodeEvents(_cluster, Number) { IsQuiet = control is null },
-                Failed = fault => Stop(life, "a part of the node failed", fault),
-                FlushScheduler = process.Scheduler,
-                Flushing = forms.Flushing,
-                Disks = control?.Fitness.Disks ?? new(life.Id, Space, new(), process.Time),
-                TermFloor = () => control?.Runs.Ledger.Current.TermFloor ?? 0,
-            });
-    }
-
-    private GroupSettings GroupSettingsOf(SimulatedProcess process)
-    {
-        NodeForms forms = _cluster.Forms;
-        SimulatedKinesis kinesis =
-            new(_cluster.KinesisStream, process.Time, _world.Random) { IsDown = () => _cluster.IsKinesisDown };
-        return new GroupSettings
-        {
-            Ttl = new TtlTiming
-            {
-                SweepInterval = TimeSpan.FromMilliseconds(forms.Expires ? 100 : 3000),
-                ChangeInterval = TimeSpan.Zero,
-            },
-            Timing = forms.Timing,
-            Streams = forms.Streams,
-            CheckInterval = TimeSpan.FromSeconds(forms.HasFaultyNodes ? 4 : 0),
-            Journal = forms.Backups?.Journal ?? new(),
-            Regions = forms.Regions,
-            Kinesis = new() { Endpoint = kinesis },
-            Vectors = new()
-            {
-                UncachedEntriesMax = 2,
-                PageBytes = 256,
-                SliceRowsMax = 6,
-                PendingKeysMax = int.IsOddInteger(Number) ? 1 : 100,
-                Processors = 1 + Number,
-            },
-            EntrySizes = !forms.HasLargeTransactions ? EntrySizes.Default
-                : forms.CommitsInOneEntry ? LargeTransactions.Sizes with { TransactionBytes = int.MaxValue }
-                : LargeTransactions.Sizes,
-
-            // Under few clients a node that gathers has one entry in flight, another one several.
-            GatheredOperations = int.IsOddInteger(Number) ? GroupSettings.EntryGatheredOperations : 1,
-        };
-    }
-
-    private MemoryEngine OpenEngine(uint group, NodeLog log, SlowReads? slow)
-    {
-        MemoryEngine engine = Disk.OpenEngine(group, GroupLog.StateFolder(log.Store, group));
-        engine.Misses = () => slow?.Misses() == true;
-        return engine;
-    }
-
-    private WatchedState Watched(ReplicaIdentity replica, ReplicatedState state, MemoryEngine engine, NodeLog log)
-        => new(_cluster.Watch, replica, state)
-        {
-            Splitting = split => WatchSplit(replica, split, engine, log),
-            Compared = _cluster.Forms.ComparesStates ? engine : null,
-            Changes = (_cluster.Changes, engine),
-            KeepsLog = _cluster.Forms.KeepsLog,
-        };
-
-    private SimulatedLog OpenLog(
-        NodeLife life, NodeLog log, ReplicaLinks? links, WatchedState state, Membership? founding)
-    {
-        uint group = state.Replica.Group;
-        SimulatedLog simulated = new(log, state.Replica, state)
-        {
-            LeadsEarly = true,
-            IsFickle = (Number + group) % 2 == 0,
-            QuorumPatience = log.Timing.Scale(_cluster.QuorumPatience),
-            LeaseDuration = _cluster.Forms.LeaseDuration,
-            Founding = founding ?? new Membership(),
-            Snapshots = life.Control?.Snapshots,
-            MayLead = () => life.Control?.Fitness.MayLead != false,
-            MustStepDown = members => life.Control?.Fitness.MustStepDown(members) == true,
-            Links = links,
-            Watch = _cluster.Watch,
-            Behind = (replica, start) => _cluster.ReportBehind(group, replica, start),
-        };
-        life.Logs[group] = simulated;
-        Place(state.Replica);
-        return simulated;
     }
 
     /// <summary>What ends the process in production. The injected failures of the disk are expected to, nothing else

@@ -29,22 +29,14 @@ internal sealed class SimulatedPeer(SimulatedCluster nodes, NodeCalls calls, str
     }
 
     public Task<NodeStatus> StatusAsync(Guid cluster, CancellationToken token) => calls.CallAsync(
-        calls.Find(address), static life => new ValueTask<NodeStatus>(life.Control!.Status()),
+        calls.Find(address), static life => new ValueTask<NodeStatus>(life.Control!.Member.ReportStatus()),
         ClusterClient.ClusterAnswerDuration, token);
 
     public Task<TransferResponse> TransferLeadershipAsync(
         Guid cluster, uint group, ulong replica, CancellationToken token)
         => calls.CallAsync(
             calls.Find(address),
-            async life =>
-            {
-                TransferOutcome? outcome = await life.Host!.TransferLeadershipAsync(group, replica, default);
-                return new TransferResponse
-                {
-                    Transferred = outcome == TransferOutcome.Transferred,
-                    Reason = $"{outcome}",
-                };
-            },
+            async life => await life.Control!.Member.TransferLeadershipAsync(group, replica, default),
             ClusterClient.ClusterJoinDuration, token);
 
     public async IAsyncEnumerable<CatalogCopy> WatchCatalogAsync(
@@ -54,7 +46,7 @@ internal sealed class SimulatedPeer(SimulatedCluster nodes, NodeCalls calls, str
         IAsyncEnumerator<CatalogCopy>? copies = null;
         while (await calls.CallAsync(
             source,
-            life => (copies ??= life.Control!.Feed.ReadAsync(acceptsKeptStreams: true, default)
+            life => (copies ??= life.Control!.Member.Feed.ReadAsync(acceptsKeptStreams: true, default)
                 .GetAsyncEnumerator(default)).MoveNextAsync(),
             Timeout.InfiniteTimeSpan, token))
         {
@@ -62,15 +54,6 @@ internal sealed class SimulatedPeer(SimulatedCluster nodes, NodeCalls calls, str
         }
     }
 
-    private ValueTask<HelloResponse> Describe(NodeLife life)
-    {
-        HelloResponse hello = new()
-        {
-            ClusterId = ClusterClient.NameOf(nodes.Id),
-            Node = life.Control?.Id ?? 0,
-            Incarnation = life.Incarnation,
-            Run = life.Control?.Runs.Ledger.Run ?? 0,
-        };
-        return new ValueTask<HelloResponse>(life.Control?.Fitness.Describe(hello) ?? hello);
-    }
+    private ValueTask<HelloResponse> Describe(NodeLife life) => new(life.Control?.Member.Fitness.Describe()
+        ?? new HelloResponse { ClusterId = ClusterClient.NameOf(nodes.Id), Incarnation = life.Incarnation });
 }

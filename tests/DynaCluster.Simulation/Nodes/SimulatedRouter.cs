@@ -35,7 +35,7 @@ internal sealed class SimulatedRouter
             Partitions = life.CreateClient(life.Partitions, random),
             Expressions = new ExpressionCompiler(),
             Memory = MemoryBudget.OfProcess(long.MaxValue, _time),
-            Capacity = host.Capacity,
+            Capacity = host.Partitions.Capacity,
             Gateways = life.Gateways,
             Time = _time,
             Random = random,

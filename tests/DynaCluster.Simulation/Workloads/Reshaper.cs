@@ -49,7 +49,7 @@ public sealed class Reshaper(SimulatedCluster cluster, Operator keeper, Connecti
     {
         await Task.Delay(TimeSpan.FromMilliseconds(Random.Next(millisecondsMax)), cluster.World.Time);
         GroupSplit[] known = [.. cluster.Serving.SelectMany(static life => life.Host!.Catalog.UnrecordedSplits)];
-        if (cluster.Serving.FirstOrDefault(static life => life.Host!.LeadsCatalog) is { } leader)
+        if (cluster.Serving.FirstOrDefault(static life => life.Host!.Open.Leads(0)) is { } leader)
         {
             leader.Process.Post(_ => leader.Host!.Catalog.Learn(known), null);
         }

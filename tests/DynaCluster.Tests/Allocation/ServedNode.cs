@@ -7,6 +7,7 @@ using DynaCluster.Node.Cluster;
 using DynaCluster.Router.Http;
 using DynaCluster.Router.Requests;
 using DynaCluster.Routing;
+using DynaCluster.Tests.Node.Cluster;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -39,7 +40,7 @@ internal sealed class ServedNode : IAsyncDisposable
             new DiskNodeSettings
             {
                 Folder = folder,
-                Restart = static () => throw new NotSupportedException(),
+                Owner = new SilentOwner(),
                 Region = "us-east-1",
                 Account = "000000000000",
                 NodePort = new IPEndPoint(IPAddress.Loopback, 0),
@@ -116,7 +117,7 @@ internal sealed class ServedNode : IAsyncDisposable
     {
         Options = new RouterOptions(),
         Catalog = node.Host.Catalog,
-        Partitions = new PartitionClient(node.Partitions, node, TimeProvider.System, new Random(2)),
+        Partitions = new PartitionClient(node.Partitions, node.View, TimeProvider.System, new Random(2)),
         Expressions = new ExpressionCompiler(),
         Memory = node.Memory,
         Time = TimeProvider.System,

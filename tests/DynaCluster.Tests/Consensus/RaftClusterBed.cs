@@ -5,6 +5,7 @@ using DynaCluster.Consensus.Logs;
 using DynaCluster.Consensus.Ports;
 using DynaCluster.Consensus.Snapshots;
 using DynaCluster.Model.Log;
+using DynaCluster.Simulation.Logs;
 using DynaCluster.Tests.Consensus.Logs;
 using DynaCluster.Tests.Storage;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -212,7 +213,10 @@ public sealed class RaftClusterBed : ReplicatedClusterBed, IAsyncDisposable
                 place.Store, static (message, cause) => throw new InvalidOperationException(message, cause));
             NodeLogThread thread = new(log);
             RecordingState state = new();
-            RaftNode node = new(log, links, place.Time, snapshots) { MayLead = place.MayLead };
+            RaftNode node = new(log, links, place.Time, snapshots)
+            {
+                Fitness = new ScriptedFitness { Declines = () => !place.MayLead() },
+            };
             RaftGroup group = new(node, place.Identity, founding, state, place.Folder);
             await group.StartAsync(token);
             return new Replica(node, port, thread, group, state);

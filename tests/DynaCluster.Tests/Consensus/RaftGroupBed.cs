@@ -1,6 +1,7 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Logs;
+using DynaCluster.Simulation.Logs;
 using DynaCluster.Tests.Consensus.Logs;
 using DynaCluster.Tests.Storage;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -70,7 +71,8 @@ public sealed class RaftGroupBed : ReplicatedLogBed, IAsyncDisposable
         _thread = new NodeLogThread(node);
         _links = new PeerLinks(GroupLogBed.Identity.Cluster, 1, _time, NullLogger.Instance);
         _group = new RaftGroup(
-            new RaftNode(node, _links, _time), GroupLogBed.Identity, new Membership(GroupLogBed.Replica), _state,
+            new RaftNode(node, _links, _time) { Fitness = new ScriptedFitness() },
+            GroupLogBed.Identity, new Membership(GroupLogBed.Replica), _state,
             _folder["group"]);
         await _group.StartAsync(Token);
     }

@@ -3,6 +3,7 @@ using DynaCluster.Consensus;
 using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Model.Log;
+using DynaCluster.Simulation.Logs;
 using DynaCluster.Tests.Storage;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -82,7 +83,8 @@ public sealed class NodeLogCrashTests
             ReplicaIdentity identity = GroupLogBed.Identity with { Group = group };
             PeerLinks links = new(identity.Cluster, 1, TimeProvider.System, NullLogger.Instance);
             RaftGroup log = new(
-                new RaftNode(node, links, TimeProvider.System), identity, new Membership(identity.Replica), state,
+                new RaftNode(node, links, TimeProvider.System) { Fitness = new ScriptedFitness() },
+                identity, new Membership(identity.Replica), state,
                 folder);
             await log.StartAsync(TestContext.Current.CancellationToken);
             return new Writer(

@@ -3,6 +3,7 @@ using DynaCluster.Model.Time;
 using DynaCluster.Node.Cluster;
 using DynaCluster.Protocol;
 using DynaCluster.Simulation.Disks;
+using DynaCluster.Tests.Node.Control;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DynaCluster.Tests.Node.Cluster;
@@ -105,19 +106,12 @@ public sealed class FitnessMonitorTests : IAsyncLifetime
     }
 
     private FitnessMonitor Watch() => new(
-        new FitnessMonitorParts(
-            new NodeIdentity(ServedMember.Cluster, 3, Guid.Empty, 1), _clients.To,
-            new NodeClock(_time, Limits.ClockOffsetMax, Limits.DeletionDelayMax),
-            _ =>
-            {
-                _handedOver.TrySetResult();
-                return Task.CompletedTask;
-            },
-            static fault => Assert.Fail(fault.ToString()))
+        new StubEnvironment(_clients.To) { Space = _space }.Member(Catalogs.Node(3), _others[0].View, _time),
+        _ =>
         {
-            Disks = new(3, _space, _others[0].View, _time),
-        },
-        _others[0].View, _time, NullLogger.Instance);
+            _handedOver.TrySetResult();
+            return Task.CompletedTask;
+        });
 
     private sealed class SetTime : TimeProvider
     {

@@ -18,7 +18,7 @@ public sealed class NodeRebuildTests : IDisposable
         old.Save(_folder);
         Directory.CreateDirectory(At("set-aside/old/raftlog")); // the first move is done
         Directory.CreateDirectory(At("groups/0"));
-        NodeRebuild.Plan(
+        NodeRebuild.Save(
             _folder,
             new RebuildPlan { Incarnation = ClusterClient.NameOf(old.Incarnation), KeptAs = "old", Deletes = deletes });
 

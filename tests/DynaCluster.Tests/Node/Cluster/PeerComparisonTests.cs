@@ -83,7 +83,7 @@ public sealed class PeerComparisonTests
     [Fact]
     public void A_failed_link_is_relayed_at_once_and_reported_when_it_lasts()
     {
-        NodeReach reach = new(1, _view, static () => false, _time);
+        NodeReach reach = new(1, new(_view), _time);
         for (int poll = 0; poll < Limits.FaultPollsMin; poll++)
         {
             Assert.Empty(reach.FailedLinks);
@@ -138,7 +138,7 @@ public sealed class PeerComparisonTests
     /// <summary>Repeats a poll for as long as isolation takes.</summary>
     private NodeReach Hear(PeerPoll[] polls)
     {
-        NodeReach reach = new(1, _view, static () => false, _time);
+        NodeReach reach = new(1, new(_view), _time);
         for (int second = 0; second < Limits.IsolationDelay.TotalSeconds; second++)
         {
             Assert.False(reach.IsIsolated);

@@ -3,10 +3,13 @@ using System.Net;
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Ports;
 using DynaCluster.Node.Cluster;
+using DynaCluster.Node.Control;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Simulation.Disks;
 using DynaCluster.Tests.Routing.Links;
+using Google.Protobuf;
+using Grpc.Core;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
@@ -18,7 +21,9 @@ internal sealed class ServedMember : IAsyncDisposable
 {
     public static readonly Guid Cluster = new("00000000-0000-0000-0000-0000000000c7");
 
+    private readonly CancellationTokenSource _closing = new();
     private NodePort? _port;
+    private ulong _node;
 
     public CatalogView View { get; } = new();
 
@@ -49,11 +54,11 @@ internal sealed class ServedMember : IAsyncDisposable
 
     public static async Task<ServedMember> OpenAsync(ulong node = 1)
     {
-        ServedMember member = new();
+        ServedMember member = new() { _node = node };
         member._port = await NodePort.OpenAsync(
             new IPEndPoint(IPAddress.Loopback, 0),
             NullLoggerFactory.Instance,
-            [NodePortService.Of<ClusterService>(member.Parts(node))]);
+            [NodePortService.Of<Service>(member)]);
         return member;
     }
 
@@ -65,35 +70,67 @@ internal sealed class ServedMember : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        await _closing.CancelAsync();
         await _port!.DisposeAsync(); // opened before anybody has it
         _clients.Dispose();
     }
 
-    private ClusterServiceParts Parts(ulong node) => new(new NodeIdentity(Cluster, node, Guid.Empty, 1), View, Groups)
+    /// <summary>Joins and catalog watches are served by the real classes.</summary>
+    private sealed class Service(ServedMember member) : DynaCluster.Protocol.Cluster.ClusterBase
     {
-        Meet = static _ => throw new NotSupportedException(),
-        HasCatalog = static () => true,
-        IsCatalogFresh = () => IsFresh,
-        Space = Space,
-        Unreached = () => Unreached,
-        Time = TimeProvider.System,
-        Clients = _clients,
-        Status = () =>
+        private static ByteString Name => ClusterClient.NameOf(Cluster);
+
+        public override Task<HelloResponse> Hello(HelloRequest request, ServerCallContext context)
+            => Task.FromResult(new HelloResponse
+            {
+                ClusterId = Name,
+                Node = member._node,
+                Incarnation = ClusterClient.NameOf(Guid.Empty),
+                DiskNearlyFull = member.Space.IsNearlyFull,
+                DiskLow = member.Space.IsLow,
+                Unreached = { member.Unreached },
+                ClockUs = (long)(TimeProvider.System.GetUtcNow() - DateTimeOffset.UnixEpoch).TotalMicroseconds,
+            });
+
+        public override async Task<JoinResponse> Join(JoinRequest request, ServerCallContext context)
         {
-            OnStatus();
-            return Status;
-        },
-        RecentMetrics = new(TimeProvider.System),
-        TransferAsync = (_, replica, _) =>
+            JoinResponse response = await new NodeAdmission(member.View, member.Groups, member._clients.To)
+                .AdmitAsync(request, context.CancellationToken);
+            response.ClusterId = response.Node is null ? ByteString.Empty : Name;
+            return response;
+        }
+
+        public override async Task WatchCatalog(
+            CatalogWatchRequest request, IServerStreamWriter<CatalogCopy> copies, ServerCallContext context)
         {
-            Successors.Enqueue(replica);
-            return Task.FromResult<TransferOutcome?>(TransferOutcome.Transferred);
-        },
-        DigestAsync = (request, _) => Task.FromResult(OnDigest(request)),
-        RecordVerdict = Verdicts.Enqueue,
-        Describe = static hello => new HelloResponse(hello)
+            using CancellationTokenSource ending =
+                CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, member._closing.Token);
+            CatalogFeed feed = new(member.View, static () => true, () => member.IsFresh, TimeProvider.System);
+            await foreach (CatalogCopy copy in feed.ReadAsync(request.AcceptsKeptStreams, ending.Token))
+            {
+                await copies.WriteAsync(copy, ending.Token);
+            }
+        }
+
+        public override Task<NodeStatus> Status(NodeStatusRequest request, ServerCallContext context)
         {
-            ClockUs = (long)(TimeProvider.System.GetUtcNow() - DateTimeOffset.UnixEpoch).TotalMicroseconds,
-        },
-    };
+            member.OnStatus();
+            return Task.FromResult(member.Status);
+        }
+
+        public override Task<TransferResponse> TransferLeadership(TransferRequest request, ServerCallContext context)
+        {
+            member.Successors.Enqueue(request.Replica);
+            return Task.FromResult(new TransferResponse { Transferred = true });
+        }
+
+        public override Task<DigestResponse> Digest(DigestRequest request, ServerCallContext context)
+            => Task.FromResult(member.OnDigest(request));
+
+        public override Task<VerdictRecorded> RecordVerdict(ComparisonVerdict request, ServerCallContext context)
+        {
+            member.Verdicts.Enqueue(request);
+            return Task.FromResult(new VerdictRecorded());
+        }
+    }
 }

@@ -121,15 +121,9 @@ public sealed class CatalogFollowerTests : IAsyncLifetime
     }
 
     private CatalogFollower Follower(ServedMember[] sources, Func<bool> hasOwn) => new(
-        _view,
-        new CatalogSource(ServedMember.Cluster, 9, [.. sources.Select(source => source.Address)], _clients.To, hasOwn)
-        {
-            Load = new CatalogCopyFile(_folder, NodeKeys.None).Load,
-            Save = new CatalogCopyFile(_folder, NodeKeys.None).Save,
-        },
-        TimeProvider.System,
-        NullLogger.Instance,
-        static fault => Assert.Fail(fault.ToString()));
+        new StubEnvironment(_clients.To) { CatalogCopy = new(_folder, NodeKeys.None) }
+            .Member(Catalogs.Node(9), _view, TimeProvider.System) with { Seeds = [.. sources.Select(s => s.Address)] },
+        hasOwn);
 
     /// <summary>It looks before it watches and after each copy: with the second look a copy is dealt with.</summary>
     private bool HasOwn()

@@ -11,10 +11,15 @@ namespace DynaCluster.Tests.Node.Control;
 public sealed class NodeDirectoryTests : IAsyncDisposable
 {
     private readonly NodeLinks _links = new(ServedMember.Cluster, 1, TimeProvider.System, NullLogger.Instance);
-    private readonly PeerDirectory _peers = new();
+    private readonly PeerDirectory _peers;
     private readonly NodeDirectory _directory;
 
-    public NodeDirectoryTests() => _directory = new NodeDirectory(2, _peers, _links.SetAsync);
+    public NodeDirectoryTests()
+    {
+        StubEnvironment node = new(static _ => throw new NotSupportedException()) { Links = _links };
+        _peers = node.ReplicaAddresses;
+        _directory = new NodeDirectory(node.Member(Catalogs.Node(2), new(), TimeProvider.System));
+    }
 
     public ValueTask DisposeAsync() => _links.DisposeAsync();
 

@@ -3,6 +3,7 @@ using DynaCluster.Node.Cluster;
 using DynaCluster.Node.Control;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
+using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Worlds;
 using DynaCluster.Tests.Node.Cluster;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -168,12 +169,6 @@ public sealed class PlacementDriverTests : IAsyncLifetime
     }
 
     private PlacementDriver NewDriver(Func<bool> isLed, TimeProvider time) => new(
-        new PlacementParts(
-            ServedMember.Cluster, 1, _clients.To, isLed, static fault => Assert.Fail(fault.ToString()))
-        {
-            Settings = new(),
-            OwnStatus = () => Member.Status,
-            To = static _ => null,
-        },
-        Member.View, Member.Groups, time, NullLogger.Instance);
+        new StubEnvironment(_clients.To).Member(Catalogs.Node(1), Member.View, time),
+        ScriptedView.Of(Member.View) with { Leading = _ => isLed() }, Member.Groups, () => Member.Status);
 }

@@ -7,6 +7,7 @@ using DynaCluster.Simulation.Worlds;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Tests.Consensus.Links;
 using DynaCluster.Tests.Node.Cluster;
+using DynaCluster.Tests.Node.Hosting;
 using DynaCluster.Tests.Node.Sequencing;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -141,16 +142,8 @@ public sealed class ReplicaReconcilerTests
                     DataGroups = 1,
                     Replicas = [],
                 },
-                new NodeParts
-                {
-                    OpenEngine = static _ => new MemoryEngine(),
-                    OpenLog = static (replica, _, state) => new ManualLog { Group = replica.Group, State = state },
-                    Disks = new(1, FreeSpace.Unlimited, new(), world.Time),
-                    Time = world.Time,
-                    Random = new Random(1),
-                    Logging = NullLoggerFactory.Instance,
-                    Failed = static fault => Assert.Fail(fault.ToString()),
-                });
+                new ManualNode(static (replica, _, state) => new ManualLog { Group = replica.Group, State = state })
+                    .Parts(world.Time));
             await host.StartAsync(CancellationToken.None);
             ReplicaReconciler reconciler = new(ServedMember.Cluster, 1, host, log);
             await scenario(host, catalog => reconciler.FollowAsync(catalog, CancellationToken.None));

@@ -34,18 +34,10 @@ public sealed class LearnerSourceTests
                     DataGroups = 1,
                     Replicas = [new(new ReplicaIdentity(ServedMember.Cluster, 1, 9)) { Founding = new Membership(2) }],
                 },
-                new NodeParts
+                new ManualNode(static (_, voters, state) => new ManualLog { State = state, Members = voters! })
                 {
                     Catalog = catalog,
-                    OpenEngine = static _ => new MemoryEngine(),
-                    OpenLog = static (_, voters, state) => new ManualLog { State = state, Members = voters! },
-                    Supply = supply,
-                    Disks = new(1, FreeSpace.Unlimited, new(), world.Time),
-                    Time = world.Time,
-                    Random = new Random(1),
-                    Logging = NullLoggerFactory.Instance,
-                    Failed = static fault => Assert.Fail(fault.ToString()),
-                });
+                }.Parts(world.Time) with { Supply = supply });
             await host.StartAsync(CancellationToken.None);
             await Task.Delay(TimeSpan.FromMinutes(1), world.Time);
             catalog.Advance(Catalogs.Of(2, nodes, Catalogs.Placement(1, (9, 1), (6, 2), (10, 3))));

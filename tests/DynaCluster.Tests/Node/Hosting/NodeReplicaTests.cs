@@ -99,7 +99,7 @@ public sealed class NodeReplicaTests
     {
         await bed.OpenLeadingAsync();
         bed.Log.Members = new Membership(1, 2);
-        await bed.Host.HandOverAsync(Token);
+        await bed.Host.Open.HandOverAsync(Token);
         Assert.Equal([2UL], bed.Log.Transfers);
     });
 
@@ -109,7 +109,7 @@ public sealed class NodeReplicaTests
         await bed.OpenLeadingAsync();
         bed.Log.Members = new Membership(1, 2, 3);
         bed.Log.Unfit.Add(2);
-        await bed.Host.HandOverAsync(Token);
+        await bed.Host.Open.HandOverAsync(Token);
         Assert.Equal([2UL, 3UL], bed.Log.Transfers);
     });
 
@@ -128,7 +128,7 @@ public sealed class NodeReplicaTests
     public void A_lone_voter_has_nobody_to_give_its_leadership_to() => Run(static async bed =>
     {
         await bed.OpenLeadingAsync();
-        await bed.Host.HandOverAsync(Token);
+        await bed.Host.Open.HandOverAsync(Token);
         Assert.Empty(bed.Log.Transfers);
     });
 
@@ -216,17 +216,10 @@ public sealed class NodeReplicaTests
                 DataGroups = 1,
                 Replicas = [],
             },
-            new NodeParts
+            new ManualNode(Open)
             {
-                OpenEngine = static _ => new MemoryEngine(),
-                OpenLog = Open,
-                Voters = new BedPlan(this),
-                Disks = new(1, FreeSpace.Unlimited, new(), world.Time),
-                Time = world.Time,
-                Random = new Random(1),
-                Logging = NullLoggerFactory.Instance,
-                Failed = static fault => Assert.Fail(fault.ToString()),
-            });
+                Adjust = cluster => cluster with { Voters = new BedPlan(this) },
+            }.Parts(world.Time));
 
         public NodeHost Host { get; }
 

@@ -4,6 +4,7 @@ using DynaCluster.Model.Time;
 using DynaCluster.Node.Cluster;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
+using DynaCluster.Tests.Node.Cluster;
 using DynaCluster.Tests.Node.Items;
 using DynaCluster.Tests.Node.Regions;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -128,7 +129,7 @@ public sealed class NodeSliceTests : IDisposable
             new DiskNodeSettings
             {
                 Folder = _folder,
-                Restart = static () => throw new NotSupportedException(),
+                Owner = new SilentOwner(),
                 Region = "us-east-1",
                 Account = "000000000000",
                 NodePort = new IPEndPoint(IPAddress.Loopback, 0),

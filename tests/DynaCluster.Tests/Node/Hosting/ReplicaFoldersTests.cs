@@ -264,7 +264,7 @@ public sealed class ReplicaFoldersTests : IAsyncLifetime
     }
 
     private ReplicaFolders FoldersOf(string root, NodeLog node)
-        => new(Path.Combine(root, "groups"), node, _resources, TimeProvider.System);
+        => new(Path.Combine(root, "groups"), node, _resources, TimeProvider.System) { Installing = static _ => { } };
 
     private async Task<OpenReplica> OpenAsync(string root, ReplicaIdentity identity)
     {
@@ -278,7 +278,7 @@ public sealed class ReplicaFoldersTests : IAsyncLifetime
             PartitionState state = new(
                 Group, RocksEngine.Open(_resources, folders.Current(Group), ReplicaFolders.OwnerOf(identity)),
                 TimeProvider.System);
-            GroupState applied = new(state, new EntriesInFlight(), static () => { });
+            GroupState applied = new(state, new EntriesInFlight(), static () => { }) { Runs = null };
             GroupLog log = await GroupLog.OpenAsync(node, identity, new Membership(s_leader.Replica), applied);
             return new OpenReplica(store, thread, state, log);
         }

@@ -84,18 +84,10 @@ public sealed class SnapshotReplacementTests
                     DataGroups = 1,
                     Replicas = [new(new ReplicaIdentity(ServedMember.Cluster, 1, Replica)) { Founding = voters }],
                 },
-                new NodeParts
+                new ManualNode((_, _, state) => supply.OpenLog(state))
                 {
                     Catalog = catalog,
-                    OpenEngine = static _ => new MemoryEngine(),
-                    OpenLog = (_, _, state) => supply.OpenLog(state),
-                    Supply = supply,
-                    Disks = new(1, FreeSpace.Unlimited, new(), world.Time),
-                    Time = world.Time,
-                    Random = new Random(1),
-                    Logging = NullLoggerFactory.Instance,
-                    Failed = static fault => Assert.Fail(fault.ToString()),
-                });
+                }.Parts(world.Time) with { Supply = supply });
             supply.Status = () => host.Replicas[0];
             await host.StartAsync(CancellationToken.None);
             await Task.Delay(TimeSpan.FromSeconds(10), world.Time);

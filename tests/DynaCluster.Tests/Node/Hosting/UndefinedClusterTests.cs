@@ -26,16 +26,8 @@ public sealed class UndefinedClusterTests
                 DataGroups = 1,
                 Replicas = [Placement(0), Placement(1)],
             },
-            new NodeParts
-            {
-                OpenEngine = static _ => new MemoryEngine(),
-                OpenLog = static (replica, _, state) => new ManualLog { Group = replica.Group, State = state },
-                Disks = new(1, FreeSpace.Unlimited, new(), TimeProvider.System),
-                Time = TimeProvider.System,
-                Random = new Random(1),
-                Logging = NullLoggerFactory.Instance,
-                Failed = static _ => { },
-            });
+            new ManualNode(static (replica, _, state) => new ManualLog { Group = replica.Group, State = state })
+                .Parts(TimeProvider.System) with { Failed = static _ => { } });
         ValueTask<CatalogResponse> changing = host.Partitions.AskAsync(
             RowTable.Create("early"), CancellationToken.None);
         Assert.True(changing.IsCompleted && (await changing).ErrorType == "ServiceUnavailable");

@@ -14,6 +14,7 @@ using DynaCluster.Routing;
 using DynaCluster.Simulation.Worlds;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Tests.Node.Cluster;
+using DynaCluster.Tests.Node.Hosting;
 using DynaCluster.Tests.Node.Items;
 using DynaCluster.Tests.Node.Sequencing;
 using DynaCluster.Tests.Placement.Catalog;
@@ -189,19 +190,11 @@ public sealed class IndexBacklogTests
                     DataGroups = 1,
                     Replicas = [],
                 },
-                new NodeParts
+                new ManualNode(Open)
                 {
                     Catalog = catalog,
-                    OpenEngine = static _ => new MemoryEngine(),
-                    OpenLog = Open,
-                    ReachCluster = _ => others,
-                    Groups = new GroupSettings { IndexBacklogBytesMax = BacklogBytesMax },
-                    Disks = new(1, FreeSpace.Unlimited, new(), world.Time),
-                    Time = world.Time,
-                    Random = new Random(1),
-                    Logging = NullLoggerFactory.Instance,
-                    Failed = static fault => Assert.Fail(fault.ToString()),
-                });
+                    Adjust = cluster => cluster with { Channel = others },
+                }.Parts(world.Time) with { Groups = new GroupSettings { IndexBacklogBytesMax = BacklogBytesMax } });
         }
 
         public NodeHost Host { get; }

@@ -5,6 +5,7 @@ using DynaCluster.Node.Runs;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Runs;
 using DynaCluster.Protocol;
+using DynaCluster.Tests.Node.Control;
 using DynaCluster.Tests.Placement.Runs;
 using Google.Protobuf;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -25,8 +26,7 @@ public sealed class RunGuardTests : IAsyncDisposable
     private readonly NodeDefinition _self = Node(1);
     private NodeState _stateOfThird = NodeState.Active;
     private RunLedger _ledger = null!;
-    private RebuildPlan? _plan;
-    private int _restarts;
+    private StubEnvironment _node = null!;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -47,12 +47,12 @@ public sealed class RunGuardTests : IAsyncDisposable
         RunGuard guard = Start();
         guard.Exchange.Respond(From(2, RunsOf(1, (1, 10), (100, 99))));
         await guard.ConfirmAsync(acceptsLoss: false, Token); // holds another round
-        Assert.Equal((null, 0), (guard.Doubt, _restarts));
+        Assert.Equal((null, 0), (guard.Doubt, _node.Restarts));
         Assert.Null(guard.Exchange.Accept(From(2).Run));
 
         _responses["node2:1"] = From(2, RunsOf(1, (1, 99)));
         await guard.ConfirmAsync(acceptsLoss: false, Token);
-        Assert.Equal((DoubtKind.RolledBack, 1), (guard.Doubt?.Kind, _restarts));
+        Assert.Equal((DoubtKind.RolledBack, 1), (guard.Doubt?.Kind, _node.Restarts));
     }
 
     [Fact]
@@ -67,7 +67,7 @@ public sealed class RunGuardTests : IAsyncDisposable
         await guard.ConfirmAsync(acceptsLoss: false, Token);
         Assert.True(call.IsCancellationRequested);
         Assert.Null(guard.Exchange.Accept(follower.Run));
-        Assert.Equal((DoubtKind.Conflict, 0), (guard.Doubt?.Kind, _restarts));
+        Assert.Equal((DoubtKind.Conflict, 0), (guard.Doubt?.Kind, _node.Restarts));
         Assert.Equal(follower.Histories[^1], Assert.Single(guard.Exchange.Respond(From(2)).Disputed));
     }
 
@@ -150,7 +150,7 @@ public sealed class RunGuardTests : IAsyncDisposable
         }
 
         Start();
-        Assert.Equal(deletes, _plan?.Deletes);
+        Assert.Equal(deletes, _node.Rebuild?.Deletes);
     }
 
     [Theory]
@@ -234,22 +234,17 @@ public sealed class RunGuardTests : IAsyncDisposable
             CatalogSnapshot.Empty));
         RunGuard? guard = null;
         _ledger = new(_disk, 100, static _ => Task.CompletedTask);
-        guard = new RunGuard(new RunParts(Guid.Empty, _self, _ledger, catalog, _time, NullLogger.Instance)
+        _node = new StubEnvironment(address => new ScriptedPeer(own =>
         {
-            Peer = address => new ScriptedPeer(own =>
-            {
-                _lastGreetings[address] = own;
-                return address == _self.NodeAddress
-                    ? guard!.Exchange.Respond(own)
-                    : _responses.GetValueOrDefault(address)?.Clone() ?? throw new IOException("refused");
-            }),
-            Seeds = [],
-            Replicas = static () => [],
-            Restart = () => _restarts++,
-            PlanRebuild = plan => _plan = plan,
-            Failed = static fault => throw fault,
-        });
-        _ = guard.AdmitAsync(_tasks, _ending.Token);
+            _lastGreetings[address] = own;
+            return address == _self.NodeAddress
+                ? guard!.Exchange.Respond(own)
+                : _responses.GetValueOrDefault(address)?.Clone() ?? throw new IOException("refused");
+        }));
+        guard = new RunGuard(
+            _node.Member(_self, catalog, _time) with { Cluster = Guid.Empty, Ledger = _ledger, Components = _tasks },
+            static () => []);
+        _ = guard.AdmitAsync(_ending.Token);
         return guard;
     }
 

@@ -43,7 +43,7 @@ internal sealed class SequencerBed : IDisposable
         Time = time;
         Definition = table;
         State = new PartitionState(1, Engine, time);
-        Log.State = new GroupState(State, InFlight, static () => { });
+        Log.State = new GroupState(State, InFlight, static () => { }) { Runs = null };
         Schemas = new GroupSchemas(State);
         Sequencer = new GroupSequencer(new SequencerParts
         {

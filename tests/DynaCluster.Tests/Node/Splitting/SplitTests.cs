@@ -56,7 +56,8 @@ public sealed class SplitTests
     public void HazardE05_A_slow_leader_does_not_read_what_its_child_has_overwritten()
     {
         TaskCompletionSource released = new();
-        ElasticForms slow = new() { BeforeCreation = life => life.Host!.Leads(1) ? released.Task : Task.CompletedTask };
+        ElasticForms slow =
+            new() { BeforeCreation = life => life.Host!.Open.Leads(1) ? released.Task : Task.CompletedTask };
         SplitBed.Run(nodes: 3, slow, async bed =>
         {
             SimulatedCluster cluster = bed.Cluster;
@@ -72,7 +73,7 @@ public sealed class SplitTests
             Assert.Null((await bed.AskAsync(toChild)).Error);
             GetRequest get = new(bed.Table.Get(SplitBed.Moved)) { Target = { RangeEpoch = 1 } };
             Task<GetResponse> reading =
-                cluster.Serving.Single(life => life.Host!.Leads(1)).CallAsync(node => node.AskAsync(get, default));
+                cluster.Serving.Single(life => life.Host!.Open.Leads(1)).CallAsync(node => node.AskAsync(get, default));
             await Task.Delay(TimeSpan.FromMilliseconds(100), cluster.World.Time); // virtual: the read could finish
             Assert.False(reading.IsCompleted);
             released.SetResult();

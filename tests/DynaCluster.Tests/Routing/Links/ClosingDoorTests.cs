@@ -42,7 +42,10 @@ public sealed class ClosingDoorTests
         using TcpClient caller = await first.AcceptTcpClientAsync(Token);
         await ReadRequestAsync(caller.GetStream());
         first.Stop();
-        PartitionsServiceParts parts = new(Guid.Empty, new FakePartitions(time), new MemoryBudget(int.MaxValue, time));
+        PartitionsServiceParts parts = new(Guid.Empty, new FakePartitions(time), new MemoryBudget(int.MaxValue, time))
+        {
+            Link = static _ => null,
+        };
         await using NodePort second = await NodePort.OpenAsync(
             address, NullLoggerFactory.Instance, [NodePortService.Of<PartitionsService>(parts)]);
         await caller.GetStream().WriteAsync(s_goAway, Token);

@@ -33,7 +33,10 @@ internal sealed class ServedGroups : IAsyncDisposable
         builder.Services.AddLogging().AddRoutingCore();
         builder.Services.AddGrpc();
         builder.Services.AddSingleton(new PartitionsServiceParts(
-            cluster, groups, memory ?? new MemoryBudget(int.MaxValue, TimeProvider.System)));
+            cluster, groups, memory ?? new MemoryBudget(int.MaxValue, TimeProvider.System))
+        {
+            Link = static _ => null,
+        });
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(
             IPAddress.Loopback, 0, listen => listen.Protocols = HttpProtocols.Http2));
         WebApplication application = builder.Build();

@@ -1,0 +1,27 @@
+using DynaCluster.Consensus;
+using DynaCluster.Consensus.Snapshots;
+using DynaCluster.Storage.Engines;
+
+namespace DynaCluster.Node.Hosting;
+
+/// <summary>Opens each replica as a store in its directory and a <see cref="RaftGroup"/>.</summary>
+/// <param name="checks">The limits on the rate at which background checks read.</param>
+public sealed class DiskReplicaStorage(ReplicaFolders folders, RaftNode raft, IReadOnlyList<TransferThrottle> checks)
+    : IReplicaStorage
+{
+    public IStorageEngine OpenEngine(ReplicaIdentity replica, bool isDamaged)
+        => folders.OpenState(replica, compacts: !isDamaged);
+
+    public IReplicatedLog OpenLog(ReplicaIdentity replica, Membership? founding, ReplicatedState state)
+        => new RaftGroup(raft, replica, founding ?? new Membership(), state, folders.Current(replica.Group));
+
+    public Task<bool> CreateChildAsync(ChildReplica child) => folders.CreateChildAsync(child);
+
+    public async Task PaceCheckAsync(int bytes, CancellationToken token)
+    {
+        foreach (TransferThrottle limit in checks)
+        {
+            await limit.WaitAsync(bytes, token);
+        }
+    }
+}

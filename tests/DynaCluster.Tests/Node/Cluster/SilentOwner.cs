@@ -1,0 +1,21 @@
+using DynaCluster.Node.Cluster;
+
+namespace DynaCluster.Tests.Node.Cluster;
+
+/// <summary>The owner of a data directory that has no manifest.</summary>
+internal sealed class SilentOwner : INodeOwner
+{
+    public void NoteIdentified(NodeIdentity identity)
+    {
+    }
+
+    public void NoteSplitGroup()
+    {
+    }
+
+    public void NoteRunRecord()
+    {
+    }
+
+    public void Restart() => throw new NotSupportedException();
+}
