@@ -37,10 +37,9 @@ public sealed partial class RaftGroup
     {
         if (Heartbeat.Decode(frame.Body.Span) is { } heartbeat && _engine is { } engine)
         {
-            TermAnswer answer = await engine.Cluster.HearAsync(frame.Route.Sender, heartbeat.Term);
+            TermAnswer answer = await engine.Cluster.HearAsync(frame.Route.Sender, heartbeat.Term, frame.Disconnected);
             if (answer.IsYes)
             {
-                engine.Cluster.LeaderDisconnected = frame.Disconnected;
                 RecordLeader(frame.Route.Sender, heartbeat.Term);
                 Log.SetCommonIndex(heartbeat.CommonIndex);
                 NeedsSnapshot = !Log.Contains(heartbeat.Start);
@@ -71,11 +70,11 @@ public sealed partial class RaftGroup
     {
         if (TimeoutNow.Decode(frame.Body.Span) is { } request && _engine is { } engine)
         {
-            bool canLead = MayLead() && request.Term == Log.Term && Log.Last == request.Last;
+            bool canLead = engine.Rules.AcceptsTransfer(request.Term, request.Last);
             frame.Reply(new TermAnswer(canLead, Log.Term, Log.AppliedIndex));
             if (canLead)
             {
-                await engine.Cluster.StandAsync(request.Term);
+                await engine.Rules.StandAsync(new EngineActions(this, engine), request.Term);
             }
         }
     }
@@ -84,7 +83,7 @@ public sealed partial class RaftGroup
     {
         if (_engine is { } engine)
         {
-            await engine.Cluster.HearAsync(leader, term);
+            await engine.Cluster.HearAsync(leader, term, disconnected: null);
         }
     }
 }

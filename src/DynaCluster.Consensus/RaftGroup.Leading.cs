@@ -1,3 +1,4 @@
+using DynaCluster.Consensus.Elections;
 using DynaCluster.Consensus.Engine;
 
 namespace DynaCluster.Consensus;
@@ -26,9 +27,6 @@ public sealed partial class RaftGroup
     private bool Holds(Leadership leadership)
         => ReferenceEquals(_leadership, leadership) && !leadership.Lost.IsCancellationRequested;
 
-    private bool MayLead()
-        => _node.Fitness.MayLead && !_node.Fitness.MustStepDown(Log.Members) && !Log.IsStalled && !_state.IsDamaged;
-
     private async Task<EngineRun> StartEngineAsync(CancellationToken token)
     {
         if (Log.Members.IsAlone(_identity.Replica))
@@ -44,7 +42,7 @@ public sealed partial class RaftGroup
             Links = _node.Links,
             Time = _node.Time,
             Events = _node.Events,
-            MayLead = MayLead,
+            Rules = new ElectionRules(Log, _state, _node.Fitness, _timing, _node.Time),
             Fitness = _node.Fitness,
             Folder = EngineFolder,
         };
@@ -101,9 +99,7 @@ public sealed partial class RaftGroup
     private async Task<bool> WatchAsync(EngineRun engine, CancellationToken lost)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(lost, _stopping.Token);
-        // A leadership transfer would wait for the stalled state. Instead, the engine is stopped and the other voters
-        // elect a leader (hazard E12).
-        while ((!Log.IsStalled || Log.Members.IsAlone(_identity.Replica)) && await engine.FinishesRoundAsync())
+        while (engine.Rules.KeepsEngine && await engine.FinishesRoundAsync())
         {
             try
             {
@@ -130,17 +126,14 @@ public sealed partial class RaftGroup
             {
                 return await leading.WaitAsync(_timing.Patience, _node.Time, _stopping.Token);
             }
-            catch (TimeoutException) when (IsHealthyNonLeader(engine) || Log.AppliedIndex > applied)
+            catch (TimeoutException) when (
+                engine.Rules.IsHealthyNonLeader(engine.Cluster.IsIntact, _node.Log.CommitAge)
+                || Log.AppliedIndex > applied)
             {
                 CollectorMode.Restore(); // the engine is a follower, or a long log is still being applied
             }
         }
     }
-
-    /// <summary>Whether an engine that does not lead is healthy. A single voter's engine should always lead. One that
-    /// waits for the disk to store a term is not at fault, and a new engine would wait too.</summary>
-    private bool IsHealthyNonLeader(EngineRun engine) => !Log.Members.IsAlone(_identity.Replica)
-        && (engine.Cluster.IsAlive || _node.Log.CommitAge > _timing.Answer);
 
     private void GainLeadership(EngineRun engine, CancellationToken lost)
     {

@@ -1,3 +1,4 @@
+using DynaCluster.Consensus.Elections;
 using DynaCluster.Consensus.Engine;
 using DynaCluster.Consensus.Faults;
 using DynaCluster.Consensus.Links;
@@ -24,7 +25,7 @@ public sealed partial class RaftGroup : IReplicatedLog
     private readonly CancellationTokenSource _stopping = new();
 
     private readonly ReadFreshness _freshness;
-    private readonly EngineTiming _timing;
+    private readonly ElectionTiming _timing;
 
     private ReadBarrier? _barrier;
     private volatile EngineRun? _engine;
@@ -43,7 +44,7 @@ public sealed partial class RaftGroup : IReplicatedLog
         _state = state;
         _folder = folder;
         _freshness = new ReadFreshness(node.Time) { Timing = node.Log.Timing };
-        _timing = new EngineTiming(node.Log.Timing);
+        _timing = new ElectionTiming(node.Log.Timing);
     }
 
     public uint Group => _identity.Group;

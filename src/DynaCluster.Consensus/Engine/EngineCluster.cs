@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using DotNext.Net.Cluster.Consensus.Raft;
+using DynaCluster.Consensus.Elections;
 using DynaCluster.Consensus.Frames;
 using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Logs;
@@ -12,52 +13,38 @@ namespace DynaCluster.Consensus.Engine;
 /// The Raft engine (DotNext) for one replica of one group: runs elections and detects the loss of a quorum. Its member
 /// list follows the latest membership in the log; a <see cref="VoteRound"/> decides each election.
 /// </summary>
-internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMember>(parts.Timing)
+internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMember>(parts)
 {
     private readonly Lock _gate = new();
     private readonly List<VoteRound> _rounds = [];
     private readonly AsyncSignal _membersChanged = new();
     private readonly ITimer _roundEnded = parts.Time.CreateTimer(
         static _ => CollectorMode.Restore(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-    private long _requestedTerm;
-    private long _requestExpiresAt;
+
+    /// <summary>The engine's own election timeout while it is shortened; otherwise 0.</summary>
     private int _normalElectionTimeout;
     private Task _memberSync = Task.CompletedTask;
-    private long _leaderSeenAt = parts.Time.GetTimestamp();
-    private long _lastActivityAt = parts.Time.GetTimestamp();
     private long _wonTerm;
 
     public EngineParts Parts => parts;
 
-    /// <summary>Completes when the connection ends on which the last accepted heartbeat arrived.</summary>
-    public Task LeaderDisconnected
-    {
-        get => Volatile.Read(ref field);
-        set => Volatile.Write(ref field, value);
-    } = Task.CompletedTask;
-
     /// <summary>The last term in which a majority of the latest membership voted for this replica.</summary>
     public long WonTerm => Volatile.Read(ref _wonTerm);
 
-    /// <summary>
-    /// False if the engine is broken, or if this replica is a voter and has not received a heartbeat, sent one or
-    /// requested votes for <see cref="EngineTiming.Patience"/>.
-    /// </summary>
-    public bool IsAlive
+    /// <summary>False if a state transition has failed halfway.</summary>
+    public bool IsIntact
     {
         get
         {
             try
             {
                 _ = ConsensusToken;
+                return true;
             }
             catch (UnreachableException)
             {
-                return false; // a state transition failed halfway
+                return false;
             }
-
-            return !parts.Log.Members.Voters.Contains(parts.Replica)
-                || parts.Time.GetElapsedTime(Volatile.Read(ref _lastActivityAt)) < parts.Timing.Patience;
         }
     }
 
@@ -88,16 +75,16 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
         await Task.WhenAll(rounds);
     }
 
-    /// <summary>Handles a leader's heartbeat.</summary>
-    public async ValueTask<TermAnswer> HearAsync(ulong leader, long term)
+    /// <summary>Handles a leader's heartbeat, or the later term of its entries.</summary>
+    /// <inheritdoc cref="ElectionRules.OnLeaderHeard" path="/param"/>
+    public async ValueTask<TermAnswer> HearAsync(ulong leader, long term, Task? disconnected)
     {
         Result<ReplicationStatus> result = await AppendEntriesAsync(
             ReplicaEndPoint.MemberId(leader), term, NoEntries.Instance, 0, 0, 0, 0, LifecycleToken);
         bool isAccepted = result.Value.Result != HeartbeatResult.Rejected;
         if (isAccepted)
         {
-            RecordActivity();
-            RecordLeaderSeen();
+            parts.Rules.OnLeaderHeard(disconnected);
         }
 
         return new TermAnswer(isAccepted, parts.Log.Term, parts.Log.AppliedIndex);
@@ -137,9 +124,8 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
     {
         lock (_gate)
         {
-            VoteRound round = VoteRoundFor(FrameKind.Vote, term, member);
-            ClearElectionRequest();
-            return round;
+            RestoreTimeout();
+            return VoteRoundFor(FrameKind.Vote, term, member, parts.Rules.OnCandidacy(term));
         }
     }
 
@@ -151,34 +137,22 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
     /// </summary>
     public async Task<bool> RequestPreVotesAsync(long term, ulong member, CancellationToken token)
     {
-        RecordActivity();
         VoteRound round;
-        if (!parts.Log.Members.Voters.Contains(parts.Replica))
-        {
-            return false; // only voters stand for election
-        }
-
-        TimeSpan withoutLeader = parts.Time.GetElapsedTime(Volatile.Read(ref _leaderSeenAt));
-        if (parts.Fitness.MustStepDown(parts.Log.Members)
-            || (!parts.MayLead() && withoutLeader < parts.Timing.Deference))
-        {
-            return false;
-        }
-
         lock (_gate)
         {
-            if (_requestedTerm == term + 1 && parts.Time.GetTimestamp() < _requestExpiresAt)
+            Candidacy candidacy = parts.Rules.OnElectionTimeout(term);
+            if (candidacy == Candidacy.Stand)
             {
-                return true; // the leader requested this election
+                return true;
             }
 
-            ClearElectionRequest();
-            if (withoutLeader < parts.Timing.PauseMax && !LeaderDisconnected.IsCompleted)
+            RestoreTimeout();
+            if (candidacy == Candidacy.Wait)
             {
-                return false; // the leader may only be paused
+                return false;
             }
 
-            round = VoteRoundFor(FrameKind.PreVote, term + 1, member);
+            round = VoteRoundFor(FrameKind.PreVote, term + 1, member, isRequested: false);
         }
 
         bool isWon = await round.Decision.WaitAsync(token);
@@ -194,14 +168,13 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
     /// <returns>Null if no response arrived in time.</returns>
     public async ValueTask<TermAnswer?> SendHeartbeatAsync(ulong member, long term, CancellationToken token)
     {
-        RecordActivity();
-        GroupLog log = parts.Log;
+        (GroupLog log, bool keepsLeading) = (parts.Log, parts.Rules.OnHeartbeatDue());
         if (!log.Members.Voters.Contains(member))
         {
             return new TermAnswer(true, term, 0); // the member is about to leave the engine's list
         }
 
-        if (parts.Fitness.MustStepDown(parts.Log.Members))
+        if (!keepsLeading)
         {
             return null; // a round without a majority ends the leadership
         }
@@ -211,36 +184,23 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
         TermAnswer? answer = await HeartbeatCall.SendAsync(
             timeout => parts.Links.CallAsync(parts.RouteTo(member), FrameKind.Heartbeat, heartbeat, timeout, token),
             parts.Timing, parts.Time, token);
-        _roundEnded.Change(EngineTiming.RoundEnd, Timeout.InfiniteTimeSpan);
+        _roundEnded.Change(ElectionTiming.RoundEnd, Timeout.InfiniteTimeSpan);
         if (answer is { IsYes: true } alive)
         {
-            RecordLeaderSeen();
+            parts.Rules.OnHeartbeatAccepted();
             log.HeartbeatAnswered(member, term, alive.Applied, alive.Stamp);
         }
 
         return answer;
     }
 
-    /// <summary>
-    /// Starts an election immediately, at the leader's request. The engine re-enters the follower state with the
-    /// shortest election timeout and skips the pre-vote.
-    /// </summary>
-    /// <param name="term">The leader's term. The request applies only to the next term, because the leader at the time
-    /// of any later election has not asked for it.</param>
-    public async Task StandAsync(long term)
+    /// <summary>Makes the engine re-enter the follower state with the shortest election timeout.</summary>
+    public async Task ExpireTimeoutAsync()
     {
-        parts.Log.ReleasePromise(term);
         lock (_gate)
         {
-            if (_requestedTerm == 0)
-            {
-                _normalElectionTimeout = EngineFields.ElectionTimeout(this);
-            }
-
-            _requestedTerm = term + 1;
-            _requestExpiresAt = parts.Time.GetTimestamp()
-                + (long)(parts.Timing.Answer.TotalSeconds * parts.Time.TimestampFrequency);
-            EngineFields.ElectionTimeout(this) = 1;
+            RestoreTimeout();
+            (_normalElectionTimeout, EngineFields.ElectionTimeout(this)) = (EngineFields.ElectionTimeout(this), 1);
         }
 
         if (await EnableStandbyModeAsync(LifecycleToken))
@@ -249,36 +209,19 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
         }
     }
 
-    /// <summary>
-    /// Restores the usual election timeout. Called when the engine has incremented its term and is about to request
-    /// votes.
-    /// </summary>
-    public void NoteCandidacy()
+    /// <summary>Also called when the engine has incremented its term and is about to request votes.</summary>
+    public void RestoreTimeout()
     {
         lock (_gate)
         {
-            if (_requestedTerm != 0)
+            if (_normalElectionTimeout != 0)
             {
-                EngineFields.ElectionTimeout(this) = _normalElectionTimeout;
+                (EngineFields.ElectionTimeout(this), _normalElectionTimeout) = (_normalElectionTimeout, 0);
             }
         }
     }
 
-    private void RecordActivity() => Volatile.Write(ref _lastActivityAt, parts.Time.GetTimestamp());
-
-    /// <summary>Records that the group has a leader now, either this replica or another.</summary>
-    private void RecordLeaderSeen() => Volatile.Write(ref _leaderSeenAt, parts.Time.GetTimestamp());
-
-    private void ClearElectionRequest()
-    {
-        if (_requestedTerm != 0)
-        {
-            _requestedTerm = 0;
-            EngineFields.ElectionTimeout(this) = _normalElectionTimeout;
-        }
-    }
-
-    private VoteRound VoteRoundFor(FrameKind kind, long term, ulong member)
+    private VoteRound VoteRoundFor(FrameKind kind, long term, ulong member, bool isRequested)
     {
         if (_rounds.Count > 0 && _rounds[^1].Serves(kind, term, member))
         {
@@ -286,7 +229,7 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
         }
 
         _rounds.RemoveAll(c => c.Ended.IsCompleted);
-        var request = new VoteRequest(term, parts.Log.Last, IsRequested: term == _requestedTerm);
+        var request = new VoteRequest(term, parts.Log.Last, isRequested);
         var round = VoteRound.Begin(parts, kind, request, LifecycleToken);
         Invariant.That(round.Serves(kind, term, member));
         _rounds.Add(round);

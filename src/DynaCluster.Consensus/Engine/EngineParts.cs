@@ -1,3 +1,5 @@
+using DotNext.Net.Cluster.Consensus.Raft;
+using DynaCluster.Consensus.Elections;
 using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Consensus.Replication;
@@ -5,8 +7,8 @@ using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Consensus.Engine;
 
-/// <summary>The dependencies of one Raft engine instance.</summary>
-internal sealed class EngineParts
+/// <summary>The dependencies and settings of one Raft engine instance.</summary>
+internal sealed class EngineParts : IClusterMemberConfiguration
 {
     public required GroupLog Log { get; init; }
 
@@ -14,11 +16,11 @@ internal sealed class EngineParts
 
     public required TimeProvider Time { get; init; }
 
-    public EngineTiming Timing => field ??= new(Log.Timing);
+    public required ElectionRules Rules { get; init; }
+
+    public ElectionTiming Timing => Rules.Timing;
 
     public required ILogger Events { get; init; }
-
-    public required Func<bool> MayLead { get; init; }
 
     public required ILeaderFitness Fitness { get; init; }
 
@@ -26,6 +28,20 @@ internal sealed class EngineParts
     public required string Folder { get; init; }
 
     public ulong Replica => Log.Identity.Replica;
+
+    public double HeartbeatThreshold => 0.5;
+
+    public ElectionTimeout ElectionTimeout => new()
+    {
+        LowerValue = (int)Timing.Answer.TotalMilliseconds,
+        UpperValue = (int)Timing.Election.TotalMilliseconds,
+    };
+
+    public bool Standby => false;
+
+    public bool AggressiveLeaderStickiness => true;
+
+    public bool IsLeaderLeaseEnabled => false;
 
     public FrameRoute RouteTo(ulong replica) => new(Log.Identity.Group, Replica, replica);
 }

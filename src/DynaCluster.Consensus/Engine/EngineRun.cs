@@ -1,3 +1,4 @@
+using DynaCluster.Consensus.Elections;
 using DynaCluster.Consensus.Faults;
 using DynaCluster.Consensus.Frames;
 using DynaCluster.Consensus.Links;
@@ -22,12 +23,14 @@ internal sealed class EngineRun : IAsyncDisposable
         _log = new EngineLog(parts.Log, parts.Folder)
         {
             Elected = BeginTerm,
-            Standing = () => _cluster?.NoteCandidacy(),
+            Standing = () => _cluster?.RestoreTimeout(),
         };
         _cluster = new EngineCluster(parts) { AuditTrail = _log };
     }
 
     public EngineCluster Cluster => _cluster;
+
+    public ElectionRules Rules => _parts.Rules;
 
     /// <summary>The last term that this engine won, or 0 if it has won none.</summary>
     public long LedTerm => Replicator?.Term ?? 0;

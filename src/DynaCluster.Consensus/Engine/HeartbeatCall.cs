@@ -1,10 +1,11 @@
+using DynaCluster.Consensus.Elections;
 using DynaCluster.Consensus.Frames;
 using DynaCluster.Consensus.Links;
 
 namespace DynaCluster.Consensus.Engine;
 
 /// <summary>
-/// Resends a heartbeat until any attempt gets a response, or <see cref="EngineTiming.PauseMax"/> has passed. A single
+/// Resends a heartbeat until any attempt gets a response, or <see cref="ElectionTiming.PauseMax"/> has passed. A single
 /// round without a majority ends a leadership. Neither a link that is still connecting nor a busy node, whose responses
 /// all take longer than the interval between the attempts, may cause that.
 /// </summary>
@@ -13,7 +14,7 @@ internal static class HeartbeatCall
     /// <param name="attempt">Sends the heartbeat once, with the given timeout.</param>
     /// <returns>Null if no response arrived in time.</returns>
     public static async ValueTask<TermAnswer?> SendAsync(
-        Func<TimeSpan, ValueTask<PeerReply>> attempt, EngineTiming timing, TimeProvider time, CancellationToken token)
+        Func<TimeSpan, ValueTask<PeerReply>> attempt, ElectionTiming timing, TimeProvider time, CancellationToken token)
     {
         TaskCompletionSource<TermAnswer?> response = new();
         long begin = time.GetTimestamp();

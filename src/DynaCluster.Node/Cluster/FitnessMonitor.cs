@@ -1,4 +1,5 @@
 using DynaCluster.Consensus;
+using DynaCluster.Consensus.Elections;
 using DynaCluster.Consensus.Replication;
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
@@ -17,7 +18,8 @@ namespace DynaCluster.Node.Cluster;
 
 /// <summary>
 /// Decides whether this node may lead, by comparing its clock, disk and links with those of the other nodes once a
-/// second. While it is not fit, it transfers its leaderships. <c>RaftGroup</c> applies the decision.
+/// second. While it is not fit, it transfers its leaderships. <see cref="ElectionRules"/> applies the decision in
+/// each group.
 /// </summary>
 /// <param name="handOverAsync">Transfers this node's leaderships to other nodes that accept them.</param>
 internal sealed class FitnessMonitor(MemberContext member, Func<CancellationToken, Task> handOverAsync)

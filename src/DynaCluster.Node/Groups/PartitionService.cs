@@ -165,7 +165,7 @@ public sealed class PartitionService(
     /// Whether the group lacks disk space for writes that add data. Only the leader rejects them; a follower redirects
     /// the caller instead.
     /// </summary>
-    private bool LacksDiskSpace(GroupReplica replica) => replica.IsServing && replica.Core.LacksDiskSpace;
+    private static bool LacksDiskSpace(GroupReplica replica) => replica.IsServing && replica.Core.LacksDiskSpace;
 
     private IGroupAnswer RejectRange(GroupReplica replica, IGroupRequest request)
     {

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text;
 using DynaCluster.Consensus;
+using DynaCluster.Consensus.Elections;
 using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Consensus.Ports;

@@ -35,6 +35,8 @@ public sealed class LogWatch(Action<string> found)
     /// <summary>Elections that were won.</summary>
     public int LeadershipCount => _leaders.Count;
 
+    public int UnaskedCandidacies { get; private set; }
+
     /// <summary>Entries of all groups that some log took.</summary>
     public int EntryCount => _placed.Count;
 
@@ -63,6 +65,9 @@ public sealed class LogWatch(Action<string> found)
             found($"group {replica.Group}: {_leaders[key]} and {replica.Replica} lead in term {term}");
         }
     }
+
+    /// <summary>A replica requests votes, although no leader has asked it to.</summary>
+    public void StoodUnasked() => UnaskedCandidacies++;
 
     public void UsedLease(ReplicaIdentity replica, long term)
     {

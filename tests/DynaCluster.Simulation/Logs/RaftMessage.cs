@@ -20,7 +20,11 @@ public sealed record EntriesAnswered(EntriesAnswer Answer) : RaftMessage(Answer.
 /// <summary>Somebody leads, and has committed so far.</summary>
 /// <param name="Start">The position before the first entry of the leader's log.</param>
 /// <param name="Echo">The follower's last stamp.</param>
-public sealed record BeatAsked(long Term, LogPosition Committed, LogPosition Start, long Echo) : RaftMessage(Term);
+public sealed record BeatAsked(long Term, LogPosition Committed, LogPosition Start, long Echo) : RaftMessage(Term)
+{
+    /// <summary>Completes when the leader's connection closes, because its process has ended.</summary>
+    public Task Disconnected { get; init; } = Task.CompletedTask;
+}
 
 public sealed record BeatAnswered(long Term, long AppliedIndex, long Stamp) : RaftMessage(Term);
 
@@ -31,6 +35,8 @@ public sealed record ConfirmationAnswered(long Term, bool IsConfirmed) : RaftMes
 
 /// <summary>The receiver may begin an election at once, if it has everything.</summary>
 public sealed record ElectionBidden(long Term, LogPosition Last) : RaftMessage(Term);
+
+public sealed record BidAnswered(long Term, bool IsAccepted) : RaftMessage(Term);
 
 /// <summary>A message with its envelope. Whoever is not the receiver that it names refuses it.</summary>
 /// <param name="Call">Positive: asks for an answer under the negative of it; 0: for none.</param>

@@ -1,3 +1,4 @@
+using DynaCluster.Consensus.Elections;
 using DynaCluster.Model;
 
 namespace DynaCluster.Simulation.Logs;
@@ -5,17 +6,14 @@ namespace DynaCluster.Simulation.Logs;
 /// <summary>The simulated Raft's times.</summary>
 internal readonly struct RaftTiming(ClusterTiming cluster)
 {
+    /// <summary>Half of production's, so that a run has many elections.</summary>
+    public ElectionTiming Rules => new(cluster, scale: 0.5);
+
     public TimeSpan Heartbeat => cluster.Scale(TimeSpan.FromMilliseconds(40));
 
     /// <summary>Within it a voter that hears of a leader gives no vote; an election begins after one to two of
     /// it.</summary>
-    public TimeSpan Election => cluster.Scale(TimeSpan.FromMilliseconds(150));
-
-    /// <summary>How long a replica that should not lead leaves the elections to the others.</summary>
-    public TimeSpan Deference => 8 * Election;
-
-    /// <summary>A transfer that did not succeed by then failed.</summary>
-    public TimeSpan Transfer => 4 * Election;
+    public TimeSpan Election => Rules.Answer;
 
     /// <summary>A question without an answer is given up.</summary>
     public TimeSpan Answer => cluster.Scale(TimeSpan.FromMilliseconds(120));

@@ -1,4 +1,5 @@
 using DynaCluster.Consensus;
+using DynaCluster.Consensus.Elections;
 using DynaCluster.Consensus.Replication;
 using DynaCluster.Model.Log;
 
@@ -7,47 +8,36 @@ namespace DynaCluster.Simulation.Logs;
 /// <summary>Handing over the leadership, and changing who votes.</summary>
 public sealed partial class SimulatedLog
 {
-    private bool _isTransferring;
+    /// <summary>The term whose leadership a transfer has paused, and who waits for the next leader.</summary>
+    private (long Term, TaskCompletionSource<ulong> Successor)? _paused;
 
-    public async ValueTask<TransferOutcome> TransferLeadershipAsync(ulong replica, CancellationToken token)
+    public ValueTask<TransferOutcome> TransferLeadershipAsync(ulong replica, CancellationToken token)
+        => _leadership is null || _replicator is not { } replicator || _closed
+            ? ValueTask.FromResult(TransferOutcome.NotLeading)
+            : Rules.TransferAsync(this, replicator, replica, token);
+
+    Task<ulong> IElectionEngine.PauseLeadershipAsync(long term)
     {
-        if (_leadership is null || _replicator is not { } replicator || _closed)
-        {
-            return TransferOutcome.NotLeading;
-        }
+        EndLeadership();
+        _barrier?.GiveUpLease(term);
+        _paused = (term, new TaskCompletionSource<ulong>());
+        return _paused.Value.Successor.Task;
+    }
 
-        if (replica == _identity.Replica || !Log.Members.Voters.Contains(replica))
+    void IElectionEngine.ResumeLeadership()
+    {
+        _paused = null;
+        if (_leadership is null && _replicator is { } replicator && Log.Term == replicator.Term && !_closed)
         {
-            return TransferOutcome.NotAVoter;
-        }
-
-        if (_isTransferring)
-        {
-            return TransferOutcome.Failed; // another one is under way
-        }
-
-        _isTransferring = true;
-        using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(token);
-        try
-        {
-            EndLeadership(); // nothing is appended any more; what is, is still sent
-            return await HandOverAsync(replicator, replica, ending.Token);
-        }
-        catch (TimeoutException)
-        {
-            return TransferOutcome.Failed;
-        }
-        finally
-        {
-            ending.Cancel();
-            _isTransferring = false;
-            if (_replicator == replicator && Log.Term == replicator.Term && !_closed)
-            {
-                Log.BeginLeadership(replicator.Term);
-                GainLeadership(replicator.Term);
-            }
+            Log.BeginLeadership(replicator.Term);
+            GainLeadership(replicator.Term);
         }
     }
+
+    async Task<bool> IElectionEngine.AskToStandAsync(
+        ulong replica, long term, LogPosition last, CancellationToken token)
+        => await Network.CallAsync(_identity, replica, new ElectionBidden(term, last), token)
+            is BidAnswered { IsAccepted: true };
 
     public ValueTask<bool> ReachesAsync(ulong replica, CancellationToken token)
         => AskConfirmationAsync(replica, Log.Term, token);
@@ -64,29 +54,12 @@ public sealed partial class SimulatedLog
     public async ValueTask<bool> IsCommittedAsync(long index)
         => _leadership is { } leadership && await IsCommittedAsync(index, leadership, CancellationToken.None);
 
-    /// <exception cref="TimeoutException">It took too long: the other one may still win.</exception>
-    private async Task<TransferOutcome> HandOverAsync(Replicator replicator, ulong replica, CancellationToken token)
+    private void NoteLeader(ulong leader)
     {
-        long due = Now + Timing.Transfer.Ticks;
-        await replicator.WaitForAcknowledgedAsync(replica, Log.LastIndex, token)
-            .WaitAsync(Timing.Transfer, Network.Process.Time, token);
-        _barrier?.GiveUpLease(replicator.Term);
-        while (Now < due && !_closed)
+        if (_paused is var (term, successor) && Log.Term > term)
         {
-            if (Log.Term > replicator.Term && LeaderReplica != 0)
-            {
-                return LeaderReplica == replica ? TransferOutcome.Transferred : TransferOutcome.NotLeading;
-            }
-
-            if (_replicator == replicator)
-            {
-                Network.Send(_identity, replica, new ElectionBidden(Log.Term, Log.Last));
-            }
-
-            await Task.Delay(Timing.Heartbeat, Network.Process.Time, token);
+            Network.Process.Post(_ => successor.TrySetResult(leader), null);
         }
-
-        return TransferOutcome.Failed;
     }
 
     private async ValueTask<MembershipRefusal> ChangeAsync(Membership next, CancellationToken token)

@@ -1,4 +1,5 @@
 using DynaCluster.Consensus;
+using DynaCluster.Consensus.Elections;
 using DynaCluster.Consensus.Replication;
 
 namespace DynaCluster.Simulation.Logs;
@@ -16,7 +17,14 @@ public sealed partial class SimulatedLog
 
     private long Now => Network.Process.Time.GetTimestamp();
 
-    private bool IsFit => Fitness.MayLead && !Fitness.MustStepDown(Log.Members) && !_state.IsDamaged;
+    public Task HastenFirstElectionAsync(bool campaigns, CancellationToken token)
+        => Links is null ? Task.CompletedTask : Rules.HastenFirstElectionAsync(this, campaigns, token);
+
+    Task IElectionEngine.ExpireTimeoutAsync()
+    {
+        _turns.Add(TimeOutAsync);
+        return Task.CompletedTask;
+    }
 
     private void BeginElections()
     {
@@ -56,21 +64,31 @@ public sealed partial class SimulatedLog
         if (Now >= _electionDue)
         {
             PostponeElection();
-            _turns.Add(() => CampaignAsync(isTrial: true));
+            Patrol();
+            _turns.Add(TimeOutAsync);
         }
 
         ArmTimer(_electionDue);
     }
 
-    /// <param name="bidder">The term of a leader that asked for it.</param>
-    private async Task CampaignAsync(bool isTrial, long? bidder = null)
+    /// <summary>The watchdog. Production would replace the engine, which loses only the election in progress.</summary>
+    private void Patrol()
+    {
+        if (!IsAlone && !Rules.IsHealthyNonLeader(isEngineIntact: true, _node.CommitAge))
+        {
+            _campaign = null;
+            _rules = new ElectionRules(Log, _state, Fitness, Timing.Rules, _node.Time);
+        }
+    }
+
+    private Task TimeOutAsync()
+        => !_closed && _replicator is null && Rules.OnElectionTimeout(Log.Term) is var next and not Candidacy.Wait
+            ? CampaignAsync(isTrial: next == Candidacy.AskForPreVotes)
+            : Task.CompletedTask;
+
+    private async Task CampaignAsync(bool isTrial)
     {
         if (_closed || _replicator is not null || !Log.Members.Voters.Contains(_identity.Replica))
-        {
-            return;
-        }
-
-        if (isTrial && (Fitness.MustStepDown(Log.Members) || (!IsFit && Now - _heardAt < Timing.Deference.Ticks)))
         {
             return;
         }
@@ -78,7 +96,12 @@ public sealed partial class SimulatedLog
         long term = isTrial ? Log.Term + 1 : await Log.IncrementTermAsync(_identity.Replica);
         Campaign campaign = new(term, isTrial, new VoteCount(Log.Members));
         _campaign = campaign;
-        VoteAsked asked = new(term, Log.Last, isTrial, IsRequested: term == bidder + 1);
+        VoteAsked asked = new(term, Log.Last, isTrial, IsRequested: !isTrial && Rules.OnCandidacy(term));
+        if (asked is { IsTrial: false, IsRequested: false })
+        {
+            Watch?.StoodUnasked();
+        }
+
         foreach (ulong voter in Log.Members.Voters)
         {
             if (voter != _identity.Replica)

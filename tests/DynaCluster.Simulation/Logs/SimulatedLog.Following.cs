@@ -51,9 +51,10 @@ public sealed partial class SimulatedLog
                 answer(new BeatAnswered(Log.Term, Log.AppliedIndex, _freshness?.Stamp ?? 0));
                 GoOn(FollowerLog.LearnAsync(beat.Term, beat.Committed).AsTask());
                 break;
-            case ElectionBidden bidden when bidden.Term == Log.Term && bidden.Last == Log.Last && IsFit:
-                Log.ReleasePromise(bidden.Term);
-                await CampaignAsync(isTrial: false, bidden.Term);
+            case ElectionBidden bidden:
+                bool accepts = Rules.AcceptsTransfer(bidden.Term, bidden.Last);
+                answer(new BidAnswered(Log.Term, accepts));
+                await (accepts ? Rules.StandAsync(this, bidden.Term) : Task.CompletedTask);
                 break;
         }
     }
@@ -63,6 +64,7 @@ public sealed partial class SimulatedLog
         _campaign = null;
         _heardAt = Now;
         _leader = leader;
+        NoteLeader(leader);
         _freshness?.NoteContact();
         PostponeElection();
     }
@@ -71,6 +73,7 @@ public sealed partial class SimulatedLog
     {
         if (beat.Term == Log.Term)
         {
+            Rules.OnLeaderHeard(beat.Disconnected);
             NeedsSnapshot = !Log.Contains(beat.Start);
             _freshness?.Heard(beat.Committed.Index, Log.AppliedIndex, beat.Echo);
         }

@@ -29,6 +29,7 @@ public sealed partial class SimulatedLog
     private void TakeOffice(long term)
     {
         _leader = 0;
+        NoteLeader(_identity.Replica);
         _heardFrom.Clear();
         Log.BeginLeadership(term);
         _replicator = new Replicator(Log, term, SendAsync, Links?.Process.Time ?? TimeProvider.System);
@@ -71,7 +72,7 @@ public sealed partial class SimulatedLog
             heard.Note(voter, Now - heardAt < QuorumPatience.Ticks);
         }
 
-        if (!heard.IsWon || Fitness.MustStepDown(Log.Members))
+        if (!Rules.OnHeartbeatDue() || !Rules.KeepsEngine || !heard.IsWon)
         {
             StepDown();
             return;
@@ -94,10 +95,18 @@ public sealed partial class SimulatedLog
     private async Task BeatAsync(ulong voter)
     {
         (LogPosition committed, long echo) = Log.CommittedFor(voter);
-        BeatAsked beat = new(Log.Term, committed, Log.Start, echo);
+        BeatAsked beat = new(Log.Term, committed, Log.Start, echo)
+        {
+            Disconnected = HidesConnection ? Task.CompletedTask : Network.Process.Ended,
+        };
         if (await Network.CallAsync(_identity, voter, beat, CancellationToken.None) is BeatAnswered answer)
         {
             NoteAnswer(voter, answer.Term);
+            if (answer.Term == beat.Term)
+            {
+                Rules.OnHeartbeatAccepted();
+            }
+
             Log.HeartbeatAnswered(voter, answer.Term, answer.AppliedIndex, answer.Stamp);
         }
     }

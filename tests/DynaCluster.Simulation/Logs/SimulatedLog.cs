@@ -1,4 +1,5 @@
 using DynaCluster.Consensus;
+using DynaCluster.Consensus.Elections;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Consensus.Replication;
 using DynaCluster.Consensus.Snapshots;
@@ -10,11 +11,11 @@ using DynaCluster.Simulation.Checkers;
 namespace DynaCluster.Simulation.Logs;
 
 /// <summary>
-/// <see cref="IReplicatedLog"/> without the engine, in virtual time. Its own are the elections; what a log may hold and
-/// commit, who is sent what, how a follower takes it and how a read is confirmed are the real GroupLog, Replicator,
-/// FollowerLog and ReadBarrier. It can be deposed at any moment.
+/// <see cref="IReplicatedLog"/> without the Raft library, in virtual time. It has its own roles, votes and timers. The
+/// rest is production code: ElectionRules, GroupLog, Replicator, FollowerLog and ReadBarrier. It can be deposed at any
+/// moment.
 /// </summary>
-public sealed partial class SimulatedLog : IReplicatedLog
+public sealed partial class SimulatedLog : IReplicatedLog, IElectionEngine
 {
     private readonly NodeLog _node;
     private readonly ReplicaIdentity _identity;
@@ -28,6 +29,7 @@ public sealed partial class SimulatedLog : IReplicatedLog
     private TaskCompletionSource<Leadership> _next = new();
     private ReadFreshness? _freshness;
     private GroupLog? _log;
+    private ElectionRules? _rules;
     private bool _closed;
     private bool _refuses;
 
@@ -69,6 +71,9 @@ public sealed partial class SimulatedLog : IReplicatedLog
 
     public ILeaderFitness Fitness { get; init; } = new ScriptedFitness();
 
+    /// <summary>A mutant: followers take the leader's connection for closed, and so never wait for it.</summary>
+    public bool HidesConnection { get; init; }
+
     public IReadOnlyList<ulong> ForgetfulVoters => _log?.ForgetfulVoters ?? [];
 
     public bool NeedsSnapshot { get; private set; }
@@ -99,12 +104,15 @@ public sealed partial class SimulatedLog : IReplicatedLog
 
     private RaftTiming Timing => new(Log.Timing);
 
+    private ElectionRules Rules => _rules ?? throw new InvalidOperationException("The group is not started.");
+
     private bool IsAlone => Log.Members.IsAlone(_identity.Replica);
 
     public async Task StartAsync(CancellationToken token)
     {
         _log = await GroupLog.OpenAsync(
             _node, _identity, Founding ?? new Membership(_identity.Replica), _state);
+        _rules = new ElectionRules(_log, _state, Fitness, Timing.Rules, _node.Time);
         _follower = new FollowerLog(_log, (_, term) => new ValueTask(NoteTermAsync(term)));
         Snapshots?.Register(Group, SnapshotOrigin.Of(_log, _state));
         if (Links is not null)

@@ -1,4 +1,5 @@
 using DynaCluster.Consensus;
+using DynaCluster.Consensus.Elections;
 using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Replication;
 using DynaCluster.Consensus.Snapshots;

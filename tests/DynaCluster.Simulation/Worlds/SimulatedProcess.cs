@@ -8,6 +8,8 @@ public sealed class SimulatedProcess : SynchronizationContext
 {
     private readonly SimulatedWorld _world;
     private readonly List<Action> _calls = [];
+    private readonly TaskCompletionSource _ended = new();
+    private List<(SendOrPostCallback Callback, object? State)>? _postponed;
 
     internal SimulatedProcess(SimulatedWorld world, string name, int id)
     {
@@ -24,6 +26,9 @@ public sealed class SimulatedProcess : SynchronizationContext
 
     public bool IsAlive { get; private set; } = true;
 
+    /// <summary>Only for a look at whether it has completed.</summary>
+    public Task Ended => _ended.Task;
+
     /// <summary>Its clock and timers.</summary>
     public SimulatedTime Time { get; }
 
@@ -32,10 +37,24 @@ public sealed class SimulatedProcess : SynchronizationContext
 
     public override void Post(SendOrPostCallback d, object? state)
     {
-        if (IsAlive)
+        if (_postponed is { } postponed)
+        {
+            postponed.Add((d, state));
+        }
+        else if (IsAlive)
         {
             _world.Enqueue(this, d, state);
         }
+    }
+
+    /// <summary>Stops the process for a while, as a long garbage collection does. Its clock keeps running.</summary>
+    public async Task PauseAsync(TimeSpan duration)
+    {
+        _world.Trace.Add($"pause {Name} for {duration.TotalMilliseconds:F0} ms");
+        List<(SendOrPostCallback Callback, object? State)> postponed = _postponed = [];
+        await Task.Delay(duration, _world.Time);
+        _postponed = null;
+        postponed.ForEach(step => Post(step.Callback, step.State));
     }
 
     public override void Send(SendOrPostCallback d, object? state)
@@ -52,6 +71,7 @@ public sealed class SimulatedProcess : SynchronizationContext
         }
 
         IsAlive = false;
+        _ended.SetResult();
         _world.Trace.Add($"kill {Name}");
         foreach (Action lose in _calls)
         {

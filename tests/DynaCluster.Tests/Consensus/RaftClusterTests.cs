@@ -1,4 +1,5 @@
 using DynaCluster.Consensus;
+using DynaCluster.Consensus.Elections;
 using DynaCluster.Consensus.Engine;
 using DynaCluster.Consensus.Frames;
 using DynaCluster.Consensus.Links;
@@ -13,7 +14,7 @@ namespace DynaCluster.Tests.Consensus;
 
 public sealed class RaftClusterTests
 {
-    private static readonly EngineTiming s_timing = new(ClusterTiming.Local);
+    private static readonly ElectionTiming s_timing = new(ClusterTiming.Local);
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 

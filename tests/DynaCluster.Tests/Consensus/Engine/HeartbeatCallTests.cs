@@ -1,3 +1,4 @@
+using DynaCluster.Consensus.Elections;
 using DynaCluster.Consensus.Engine;
 using DynaCluster.Consensus.Frames;
 using DynaCluster.Consensus.Links;
@@ -8,7 +9,7 @@ namespace DynaCluster.Tests.Consensus.Engine;
 
 public sealed class HeartbeatCallTests : IDisposable
 {
-    private static readonly EngineTiming s_timing = new(ClusterTiming.Local);
+    private static readonly ElectionTiming s_timing = new(ClusterTiming.Local);
 
     private static readonly TermAnswer s_answer = new(IsYes: true, Term: 7, Applied: 9);
 

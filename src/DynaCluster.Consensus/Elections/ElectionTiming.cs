@@ -1,10 +1,10 @@
-using DotNext.Net.Cluster.Consensus.Raft;
 using DynaCluster.Model;
 
-namespace DynaCluster.Consensus.Engine;
+namespace DynaCluster.Consensus.Elections;
 
 /// <summary>The Raft engine's heartbeat and election timing, and the timeouts for detecting a stalled engine.</summary>
-internal sealed class EngineTiming(ClusterTiming cluster) : IClusterMemberConfiguration
+/// <param name="scale">1, except in the simulator, which shortens all durations alike.</param>
+public sealed class ElectionTiming(ClusterTiming cluster, double scale = 1)
 {
     /// <summary>The engine is assumed to have finished its heartbeat round this long after the last response.</summary>
     public static readonly TimeSpan RoundEnd = TimeSpan.FromMilliseconds(20);
@@ -12,7 +12,7 @@ internal sealed class EngineTiming(ClusterTiming cluster) : IClusterMemberConfig
     private static readonly TimeSpan s_collectionMax = TimeSpan.FromMilliseconds(900);
 
     /// <summary>The timeout for a request about a vote or a term, and the shortest election timeout.</summary>
-    public TimeSpan Answer { get; } = cluster.Scale(TimeSpan.FromMilliseconds(300));
+    public TimeSpan Answer { get; } = scale * cluster.Scale(TimeSpan.FromMilliseconds(300));
 
     /// <summary>
     /// The longest election timeout. A voter stands for election after a time without heartbeats that is between
@@ -30,7 +30,7 @@ internal sealed class EngineTiming(ClusterTiming cluster) : IClusterMemberConfig
     /// How long a node that is still connected may be unreachable before it counts as failed. On overloaded processors,
     /// a garbage collection can take longer than an election timeout. A process that ends closes its connections.
     /// </summary>
-    public TimeSpan PauseMax => Answer > s_collectionMax ? Answer : s_collectionMax;
+    public TimeSpan PauseMax => Answer > scale * s_collectionMax ? Answer : scale * s_collectionMax;
 
     /// <summary>A heartbeat without a response is sent again after this long.</summary>
     public TimeSpan HeartbeatRetry => Answer / 3;
@@ -39,24 +39,13 @@ internal sealed class EngineTiming(ClusterTiming cluster) : IClusterMemberConfig
     public TimeSpan TwoRounds => (2 * (PauseMax + HeartbeatRetry)) + Answer;
 
     /// <summary>The timeout for an AppendEntries request, which waits for the follower's disk.</summary>
-    public TimeSpan EntriesAnswer => cluster.Scale(TimeSpan.FromSeconds(2));
+    public TimeSpan EntriesAnswer => scale * cluster.Scale(TimeSpan.FromSeconds(2));
 
     /// <summary>
     /// The interval between health checks of the engine. <see cref="Patience"/> is how long the engine may show no
     /// progress. That is longer than two election timeouts, so that a busy machine is not mistaken for a broken engine.
     /// </summary>
-    public TimeSpan Watch => cluster.Scale(TimeSpan.FromSeconds(1));
+    public TimeSpan Watch => scale * cluster.Scale(TimeSpan.FromSeconds(1));
 
     public TimeSpan Patience => 2 * Watch;
-
-    public double HeartbeatThreshold => 0.5;
-
-    public ElectionTimeout ElectionTimeout
-        => new() { LowerValue = (int)Answer.TotalMilliseconds, UpperValue = (int)Election.TotalMilliseconds };
-
-    public bool Standby => false;
-
-    public bool AggressiveLeaderStickiness => true;
-
-    public bool IsLeaderLeaseEnabled => false;
 }

@@ -1,4 +1,4 @@
-namespace DynaCluster.Consensus.Replication;
+namespace DynaCluster.Consensus.Elections;
 
 /// <summary>Whether this node should lead, judging by its clock, disk and links. The node's <c>FitnessMonitor</c>
 /// decides that for all of its groups. Thread-safe.</summary>
