@@ -34,4 +34,5 @@ public enum Checker
     Clones,
     Vectors,
     Rewinds,
+    Elections,
 }

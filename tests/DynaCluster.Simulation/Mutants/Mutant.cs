@@ -33,10 +33,13 @@ public sealed record Mutant(Checker Checker, Func<NodeForms, NodeForms> Apply)
             ["copies-from-lagging-follower"] = new(Checker.Restores, BackupMutants.CopiesFromLaggingFollower),
             ["counts-faulty-replicas"] = new(Checker.Health, CountsFaultyReplicas),
             ["decides-too-late"] = new(Checker.Transfers, DecidesTooLate),
+            ["elects-during-pause"] = new(Checker.Elections, ElectionMutants.ElectsDuringPause),
             ["evaluates-before-barrier"] = new(Checker.Counter, EvaluatesBeforeBarrier),
             ["evaluates-upon-holes"] = new(Checker.Counter, static forms => EvaluatesUponHoles(forms)),
             ["evaluates-upon-holes-guarded"] =
                 new(Checker.None, static forms => EvaluatesUponHoles(forms, isGuarded: true)),
+            ["never-declines"] = new(Checker.Elections, ElectionMutants.NeverDeclines),
+            ["never-steps-down"] = new(Checker.Elections, ElectionMutants.NeverStepsDown),
             ["reads-apart"] = new(Checker.Transfers, ReadsApart),
             ["reads-beyond-lease"] = new(Checker.Counter, ReadsBeyondLease),
             ["reads-once"] = new(Checker.Appends, ReadsOnce),

@@ -1,4 +1,5 @@
 using DynaCluster.Consensus;
+using DynaCluster.Consensus.Elections;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Consensus.Replication;
 using DynaCluster.Model;
@@ -157,6 +158,15 @@ public sealed record NodeForms
 
     /// <summary>Items that are to be read at one moment are read one after the other.</summary>
     public bool ReadsApart { get; init; }
+
+    /// <summary>Followers do not wait for a leader that may only be paused.</summary>
+    public bool HidesConnections { get; init; }
+
+    /// <summary>What the logs are told about their node's fitness to lead.</summary>
+    public Func<ILeaderFitness, ILeaderFitness> ShownFitness { get; init; } = static fitness => fitness;
+
+    /// <summary>How long a leader that reaches nobody keeps leading; null to let the seed choose.</summary>
+    public TimeSpan? QuorumPatience { get; init; }
 
     /// <summary>For how long leaders read after a majority confirmed them.</summary>
     public TimeSpan LeaseDuration { get; init; } = ReadBarrier.ReadLeaseDuration;

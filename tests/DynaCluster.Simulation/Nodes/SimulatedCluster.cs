@@ -41,7 +41,7 @@ public sealed class SimulatedCluster
             KeepsTwoVoters = forms.HasController,
             EntryBytesMax = forms.HasLargeTransactions ? LargeTransactions.FrameBytes : Limits.LogEntryBytesMax,
         };
-        QuorumPatience = TimeSpan.FromMilliseconds(world.Random.Next(200, 3000));
+        QuorumPatience = forms.QuorumPatience ?? TimeSpan.FromMilliseconds(world.Random.Next(200, 3000));
         Pace = forms.Paces[world.Random.Next(forms.Paces.Count)];
         int spares = forms.HasCopies ? forms.Nodes : forms is { Elastic: not null, Nodes: > 1 } ? 1 : 0;
         Nodes = [.. Enumerable.Range(0, forms.Nodes + spares).Select(number => new SimulatedNode(this, number))];

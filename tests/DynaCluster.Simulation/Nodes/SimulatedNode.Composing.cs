@@ -1,4 +1,5 @@
 using DynaCluster.Consensus;
+using DynaCluster.Consensus.Elections;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Consensus.Replication;
 using DynaCluster.Consensus.Snapshots;
@@ -156,7 +157,8 @@ public sealed partial class SimulatedNode
             LeaseDuration = _cluster.Forms.LeaseDuration,
             Founding = founding ?? new Membership(),
             Snapshots = setup.Snapshots,
-            Fitness = setup.Fitness,
+            Fitness = _cluster.Forms.ShownFitness(setup.Fitness),
+            HidesConnection = _cluster.Forms.HidesConnections,
             Links = setup.Links,
             Watch = _cluster.Watch,
             Behind = (replica, start) => _cluster.ReportBehind(group, replica, start),

@@ -21,6 +21,9 @@ public sealed record Scenario(int Seed)
     /// <summary>It is a <see cref="CloneRun"/>, which has no features.</summary>
     public bool HasClones { get; init; }
 
+    /// <summary>It is an <see cref="ElectionRun"/>, which has no features.</summary>
+    public bool HasElections { get; init; }
+
     /// <summary>It is a <see cref="StrongRun"/>.</summary>
     public bool IsStrong { get; init; }
 
@@ -38,7 +41,7 @@ public sealed record Scenario(int Seed)
             NodeForms forms = Features.Aggregate(NodeForms.Of(Nodes), static (sum, feature) => feature.AddTo(sum));
 
             // The test doubles of mutants hook into the scripted cluster.
-            forms = Features.Contains(Feature.Scripted) || (MutantName.Length > 0 && !IsStrong)
+            forms = Features.Contains(Feature.Scripted) || (MutantName.Length > 0 && !IsStrong && !HasElections)
                 ? forms
                 : forms.WithController();
             return Mutant.All.GetValueOrDefault(MutantName)?.Apply(forms) ?? RegionMutant.Prepare(forms);
@@ -73,6 +76,7 @@ public sealed record Scenario(int Seed)
     /// <param name="trace">Receives every event of the run.</param>
     public RunReport Run(Action<string>? trace = null)
         => IsStrong ? StrongRun.Run(Seed, new RegionForms(3, Forms) { Mutant = RegionMutant }, Operations, trace)
+        : HasElections ? ElectionRun.Run(Seed, Forms, trace)
         : HasClones ? CloneRun.Run(Seed, Forms, Regions, trace)
         : Regions > 1
             ? RegionsRun.Run(Seed, new RegionForms(Regions, Forms) { Mutant = RegionMutant }, Operations, trace)
@@ -81,7 +85,7 @@ public sealed record Scenario(int Seed)
     public override string ToString()
         => $"--seed {Seed} --nodes {Nodes} --operations {Operations}"
             + (Regions > 1 ? $" --regions {Regions}" : "")
-            + (HasClones ? " --clones" : "") + (IsStrong ? " --strong" : "")
+            + (HasClones ? " --clones" : "") + (IsStrong ? " --strong" : "") + (HasElections ? " --elections" : "")
             + string.Concat(Features.Select(static feature => $" {feature.Option}"))
             + (MutantName.Length > 0 ? $" --mutant {MutantName}" : "");
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Security.Cryptography;
+using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Mutants;
 using DynaCluster.Simulation.Regions;
 
@@ -30,6 +31,10 @@ public sealed class SimulationCommand
     private readonly Option<bool> _clones = new("--clones")
     {
         Description = "Instead of the usual workloads and faults, clone, move and revert the disks of 3 or 5 nodes.",
+    };
+    private readonly Option<bool> _elections = new("--elections")
+    {
+        Description = "Instead of the usual faults, pause leaders and fill or hang disks, and check who leads.",
     };
     private readonly Option<bool> _strong = new("--strong")
     {
@@ -67,7 +72,7 @@ public sealed class SimulationCommand
     private static string[] MutantNames => [.. Mutant.All.Keys, .. RegionMutant.All.Keys, .. StrongMutants.All.Keys];
 
     /// <summary>The options that --explore and --failed set for each seed.</summary>
-    private Option[] Shape => [_nodes, _regions, _clones, _strong, .. _features.Values];
+    private Option[] Shape => [_nodes, _regions, _clones, _elections, _strong, .. _features.Values];
 
     /// <returns>The exit code: 1 if a run had a finding, and 2 if the arguments are invalid.</returns>
     public int Run(string[] arguments, TextWriter output, TextWriter errors)
@@ -109,6 +114,7 @@ public sealed class SimulationCommand
         Exclude(parsed, _seed, [_from]);
         Exclude(parsed, _clones, [_mutant, .. _features.Values]);
         Exclude(parsed, _strong, [_regions, _clones, .. _features.Values]);
+        Exclude(parsed, _elections, [_regions, _clones, _strong, .. _features.Values]);
         bool explores = parsed.GetValue(_explore);
         int count = Number(parsed, _seeds, 1, SeedsMax) ?? (IsGiven(parsed, _seed) ? 1 : SeedsDefault);
         int first = Number(parsed, IsGiven(parsed, _seed) ? _seed : _from, int.MinValue, int.MaxValue - count + 1)
@@ -120,6 +126,8 @@ public sealed class SimulationCommand
             Nodes = Find(parsed, _nodes) ?? 3,
             Regions = Find(parsed, _regions) ?? 1,
             HasClones = parsed.GetValue(_clones),
+            HasElections = parsed.GetValue(_elections)
+                || Mutant.All.GetValueOrDefault(mutant)?.Checker == Checker.Elections,
             IsStrong = parsed.GetValue(_strong) || StrongMutants.All.ContainsKey(mutant),
             Features = [.. Feature.All.Where(feature => parsed.GetValue(_features[feature]))],
         };
@@ -146,6 +154,8 @@ public sealed class SimulationCommand
         return (scenario.Regions > 1 || scenario.IsStrong) && option is not null
             ? throw new FormatException($"{option} works only with one region.")
             : scenario is { HasClones: true, Nodes: 1 } ? throw new FormatException("--clones needs several nodes.")
+            : scenario is { HasElections: true, Nodes: 1 }
+                ? throw new FormatException("--elections needs several nodes.")
             : scenario;
     }
 
