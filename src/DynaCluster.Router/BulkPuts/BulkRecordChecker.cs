@@ -80,7 +80,7 @@ public sealed class BulkRecordChecker(RouterContext context, AccessState state)
 
         try
         {
-            PutItemWire.Read(new RequestBody(record.Json), scratch, ref input);
+            WriteItemWire.ReadPut(new RequestBody(record.Json), scratch, ref input);
         }
         catch (Exception e) when (e is ApiException or JsonException or InvalidOperationException)
         {

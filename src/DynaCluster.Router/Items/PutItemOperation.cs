@@ -4,7 +4,6 @@ using DynaCluster.Model.Items;
 using DynaCluster.Model.Tables;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Json;
-using DynaCluster.Router.Parameters;
 using DynaCluster.Router.Requests;
 
 namespace DynaCluster.Router.Items;
@@ -13,13 +12,11 @@ namespace DynaCluster.Router.Items;
 internal sealed class PutItemOperation(ItemContext context) : WriteItemOperation("PutItem", context)
 {
     protected override ApiCodec<RequestBody, WriteItemInput, ResponseWriter, WriteItemDone> Json { get; } =
-        new(PutItemWire.Read, WriteItemAnswer.Write);
+        new(WriteItemWire.ReadPut, WriteItemAnswer.Write);
 
     private protected override WriteKind Kind => WriteKind.Put;
 
     private protected override string ItemMember => "item";
-
-    private protected override ExpressionKinds Expressions => PutItemWire.Expressions;
 
     private protected override string[] MemberOrder { get; } =
     [

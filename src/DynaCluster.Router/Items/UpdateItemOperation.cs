@@ -1,6 +1,3 @@
-using DynaCluster.Model.Errors;
-using DynaCluster.Model.Items;
-using DynaCluster.Model.Tables;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Json;
 using DynaCluster.Router.Parameters;
@@ -12,13 +9,11 @@ namespace DynaCluster.Router.Items;
 internal sealed class UpdateItemOperation(ItemContext context) : WriteItemOperation("UpdateItem", context)
 {
     protected override ApiCodec<RequestBody, WriteItemInput, ResponseWriter, WriteItemDone> Json { get; } =
-        new(UpdateItemWire.Read, WriteItemAnswer.Write);
+        new(WriteItemWire.ReadUpdate, WriteItemAnswer.Write);
 
     private protected override WriteKind Kind => WriteKind.Update;
 
-    private protected override string ItemMember => "key";
-
-    private protected override ExpressionKinds Expressions => UpdateItemWire.Expressions;
+    private protected override ExpressionKinds Expressions => WriteItemWire.UpdateExpressions;
 
     private protected override string[] MemberOrder { get; } =
     [
@@ -27,12 +22,4 @@ internal sealed class UpdateItemOperation(ItemContext context) : WriteItemOperat
     ];
 
     private protected override bool Returns(ReturnedImage image) => true;
-
-    private protected override ApiError? CheckItem(MapView item, out int size)
-    {
-        size = 0;
-        return null;
-    }
-
-    private protected override ApiError? CheckKeys(TableSchema table, MapView item) => KeyRules.CheckKey(table, item);
 }

@@ -45,9 +45,9 @@ internal abstract partial class WriteItemOperation(string name, ItemContext cont
     private protected abstract WriteKind Kind { get; }
 
     /// <summary>Path of the member that holds the item or key, as violated constraints show it.</summary>
-    private protected abstract string ItemMember { get; }
+    private protected virtual string ItemMember => "key";
 
-    private protected abstract ExpressionKinds Expressions { get; }
+    private protected virtual ExpressionKinds Expressions => ExpressionKinds.Condition;
 
     /// <summary>Members in the order in which the service lists what is wrong with all of them.</summary>
     private protected abstract string[] MemberOrder { get; }
@@ -56,9 +56,13 @@ internal abstract partial class WriteItemOperation(string name, ItemContext cont
 
     /// <summary>Checks that need no table.</summary>
     /// <param name="size">DynamoDB bytes of the item as it will be, 0: not known.</param>
-    private protected abstract ApiError? CheckItem(MapView item, out int size);
+    private protected virtual ApiError? CheckItem(MapView item, out int size)
+    {
+        size = 0;
+        return null;
+    }
 
-    private protected abstract ApiError? CheckKeys(TableSchema table, MapView item);
+    private protected virtual ApiError? CheckKeys(TableSchema table, MapView item) => KeyRules.CheckKey(table, item);
 
     protected sealed override IEnumerable<ItemUse> UsesOf(WriteItemCall call, RequestAccess access) => [call.Use()];
 

@@ -1,10 +1,6 @@
-using DynaCluster.Model.Errors;
-using DynaCluster.Model.Items;
-using DynaCluster.Model.Tables;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Items;
 using DynaCluster.Router.Json;
-using DynaCluster.Router.Parameters;
 using DynaCluster.Router.Requests;
 
 namespace DynaCluster.Router.Transactions;
@@ -16,23 +12,11 @@ namespace DynaCluster.Router.Transactions;
 internal sealed class ConditionCheckAction(ItemContext context) : WriteItemOperation("ConditionCheck", context)
 {
     protected override ApiCodec<RequestBody, WriteItemInput, ResponseWriter, WriteItemDone> Json { get; } =
-        new(DeleteItemWire.Read, WriteItemAnswer.Write);
+        new(WriteItemWire.ReadDelete, WriteItemAnswer.Write);
 
     private protected override WriteKind Kind => WriteKind.Check;
-
-    private protected override string ItemMember => "key";
-
-    private protected override ExpressionKinds Expressions => ExpressionKinds.Condition;
 
     private protected override string[] MemberOrder => [];
 
     private protected override bool Returns(ReturnedImage image) => image == ReturnedImage.None;
-
-    private protected override ApiError? CheckItem(MapView item, out int size)
-    {
-        size = 0;
-        return null;
-    }
-
-    private protected override ApiError? CheckKeys(TableSchema table, MapView item) => KeyRules.CheckKey(table, item);
 }
