@@ -45,7 +45,7 @@ public static class ProjectionEvaluator
         var top = new TreeCursor(plan, PlanReader.Begin(plan, PlanKind.Projection));
         while (top.Exists)
         {
-            if (!Holds(table, index, top.Name))
+            if (!ItemExtracts.Holds(table, index, top.Name))
             {
                 return false;
             }
@@ -77,25 +77,5 @@ public static class ProjectionEvaluator
         }
 
         return missing;
-    }
-
-    private static bool Holds(TableSchema table, LocalIndexSchema index, ReadOnlySpan<byte> name)
-    {
-        if (name.SequenceEqual(table.PartitionKey.NameUtf8.Span)
-            || name.SequenceEqual(index.SortKey.NameUtf8.Span)
-            || (table.SortKey is { } sortKey && name.SequenceEqual(sortKey.NameUtf8.Span)))
-        {
-            return true;
-        }
-
-        for (int i = 0; i < index.NonKeyAttributes.Count; i++)
-        {
-            if (name.SequenceEqual(index.NonKeyAttributes[i].Span))
-            {
-                return true;
-            }
-        }
-
-        return false;
     }
 }

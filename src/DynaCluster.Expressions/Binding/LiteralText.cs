@@ -7,7 +7,7 @@ namespace DynaCluster.Expressions.Binding;
 /// <summary>Formats a literal for error messages, e.g. {N:2}. Strings, numbers and binaries only.</summary>
 internal static class LiteralText
 {
-    public static string Describe(AttributeView value) => $"{{{TypeNames.Short(value.Type)}:{Content(value)}}}";
+    public static string Describe(AttributeView value) => $"{{{value.Type.Letters()}:{Content(value)}}}";
 
     private static string Content(AttributeView value)
     {

@@ -80,7 +80,7 @@ internal static class OperandBinder
     }
 
     public static ExpressionException WrongType(string operation, AttributeType type)
-        => new(ExpressionFaults.OperandType(operation, TypeNames.Short(type)));
+        => new(ExpressionFaults.OperandType(operation, type.Letters()));
 
     private static BoundOperand Size(BoundOperand argument)
     {

@@ -8,20 +8,6 @@ internal static class TypeNames
     /// <summary>Every short name, as the error lists them that finds a document path where a type is wanted.</summary>
     public const string Any = "{NS,SS,L,BS,N,M,B,BOOL,NULL,S}";
 
-    public static string Short(AttributeType type) => type switch
-    {
-        AttributeType.Null => "NULL",
-        AttributeType.Bool => "BOOL",
-        AttributeType.Number => "N",
-        AttributeType.String => "S",
-        AttributeType.Binary => "B",
-        AttributeType.List => "L",
-        AttributeType.Map => "M",
-        AttributeType.StringSet => "SS",
-        AttributeType.NumberSet => "NS",
-        _ => "BS",
-    };
-
     public static string Long(AttributeType type) => type switch
     {
         AttributeType.Null => "NULL",
@@ -41,7 +27,7 @@ internal static class TypeNames
     {
         for (AttributeType type = AttributeType.Null; type <= AttributeType.BinarySet; type++)
         {
-            if (System.Text.Ascii.Equals(name, Short(type)))
+            if (System.Text.Ascii.Equals(name, type.Letters()))
             {
                 return type;
             }

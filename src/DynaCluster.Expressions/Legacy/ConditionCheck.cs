@@ -26,7 +26,7 @@ internal static class ConditionCheck
 
             if (!Takes(comparison, type))
             {
-                return ApiErrors.ComparisonType(Word(comparison), TypeNames.Short(type));
+                return ApiErrors.ComparisonType(Word(comparison), type.Letters());
             }
         }
 

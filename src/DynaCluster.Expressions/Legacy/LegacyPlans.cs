@@ -134,9 +134,9 @@ public static class LegacyPlans
         var type = (AttributeType)update.Value.Span[0];
         return update.Action switch
         {
-            AttributeAction.Delete when !TypeNames.IsSet(type) => ApiErrors.DeletionType(TypeNames.Short(type)),
+            AttributeAction.Delete when !TypeNames.IsSet(type) => ApiErrors.DeletionType(type.Letters()),
             AttributeAction.Add when !TypeNames.IsSet(type) && type is not (AttributeType.Number or AttributeType.List)
-                => ApiErrors.AdditionType(TypeNames.Short(type)),
+                => ApiErrors.AdditionType(type.Letters()),
             _ => null,
         };
     }

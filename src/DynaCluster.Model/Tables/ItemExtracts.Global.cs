@@ -103,25 +103,10 @@ public static partial class ItemExtracts
 
     /// <summary>Whether a global index holds an attribute of this name.</summary>
     public static bool Holds(TableSchema table, GlobalIndexSchema index, ReadOnlySpan<byte> name)
-    {
-        if (index.Projection == IndexProjection.All || IsKey(table, index, name)
+        => index.Projection == IndexProjection.All || IsKey(table, index, name)
             || (index.Vector is { } vector
-                && (name.SequenceEqual(vector.AttributeUtf8.Span) || IsAmong(vector.Filters, name))))
-        {
-            return true;
-        }
-
-        IReadOnlyList<ReadOnlyMemory<byte>> included = index.NonKeyAttributes;
-        for (int i = 0; i < included.Count && index.Projection == IndexProjection.Include; i++)
-        {
-            if (name.SequenceEqual(included[i].Span))
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
+                && (name.SequenceEqual(vector.AttributeUtf8.Span) || IsAmong(vector.Filters, name)))
+            || (index.Projection == IndexProjection.Include && IsAmong(index.NonKeyAttributes, name));
 
     /// <summary>Whether the attribute is part of the key of the table or of the global index.</summary>
     public static bool IsKey(TableSchema table, GlobalIndexSchema index, ReadOnlySpan<byte> name)

@@ -101,19 +101,17 @@ public static partial class ItemExtracts
 
     /// <summary>Whether a local index holds an attribute of this name.</summary>
     public static bool Holds(TableSchema table, LocalIndexSchema index, ReadOnlySpan<byte> name)
-    {
-        if (index.Projection == IndexProjection.All
+        => index.Projection == IndexProjection.All
             || name.SequenceEqual(table.PartitionKey.NameUtf8.Span)
             || name.SequenceEqual(index.SortKey.NameUtf8.Span)
-            || (table.SortKey is { } sortKey && name.SequenceEqual(sortKey.NameUtf8.Span)))
-        {
-            return true;
-        }
+            || (table.SortKey is { } sortKey && name.SequenceEqual(sortKey.NameUtf8.Span))
+            || (index.Projection == IndexProjection.Include && IsAmong(index.NonKeyAttributes, name));
 
-        IReadOnlyList<ReadOnlyMemory<byte>> included = index.NonKeyAttributes;
-        for (int i = 0; i < included.Count && index.Projection == IndexProjection.Include; i++)
+    private static bool IsAmong(IReadOnlyList<ReadOnlyMemory<byte>> names, ReadOnlySpan<byte> name)
+    {
+        for (int i = 0; i < names.Count; i++)
         {
-            if (name.SequenceEqual(included[i].Span))
+            if (name.SequenceEqual(names[i].Span))
             {
                 return true;
             }
