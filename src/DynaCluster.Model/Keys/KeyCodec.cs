@@ -128,6 +128,14 @@ public static partial class KeyCodec
         return edge;
     }
 
+    /// <summary>The prefix that all base keys with this hash have after the table id.</summary>
+    public static byte[] HashPrefix(ulong hash)
+    {
+        byte[] prefix = new byte[HashLength];
+        BinaryPrimitives.WriteUInt64BigEndian(prefix, hash);
+        return prefix;
+    }
+
     /// <summary>The first key behind all keys of the table (of the index).</summary>
     public static byte[] TableEnd(uint table)
     {

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.IO.Hashing;
 using DynaCluster.Model;
+using DynaCluster.Model.Keys;
 using DynaCluster.Model.Time;
 using DynaCluster.Node.Items;
 using DynaCluster.Protocol;
@@ -28,7 +29,7 @@ internal static class RangeDigestRead
         ulong[] versions = new ulong[1 << log2];
         ulong width = log2 == 0 ? 0 : ((request.HighHash - request.LowHash) >> log2) + 1; // 0: one part
         using var walk = new VersionWalk(
-            state, request.Table, VersionWalk.EdgeOf(request.LowHash), request.HighHash);
+            state, request.Table, KeyCodec.HashPrefix(request.LowHash), request.HighHash);
         for (int scanned = 1; walk.MoveNext(); scanned++)
         {
             if (scanned % CancellationStep == 0)
@@ -50,7 +51,7 @@ internal static class RangeDigestRead
 
     public static VersionsResponse List(PartitionState state, VersionsRequest request)
     {
-        byte[] low = VersionWalk.EdgeOf(request.LowHash);
+        byte[] low = KeyCodec.HashPrefix(request.LowHash);
         if (request.After.Span.SequenceCompareTo(low) > 0)
         {
             low = [.. request.After.Span, 0];

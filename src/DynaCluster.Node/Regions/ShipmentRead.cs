@@ -1,5 +1,6 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Changes;
+using DynaCluster.Model.Keys;
 using DynaCluster.Model.Tables;
 using DynaCluster.Model.Time;
 using DynaCluster.Node.Sequencing;
@@ -153,7 +154,7 @@ internal sealed class ShipmentRead(PartitionState state, TableSchema schema, Des
             return;
         }
 
-        byte[] edge = VersionWalk.EdgeOf(highHash + 1);
+        byte[] edge = KeyCodec.HashPrefix(highHash + 1);
         if (_next.CopiedTo.Span.SequenceCompareTo(edge) < 0)
         {
             _next.CopiedTo = ByteString.CopyFrom(edge);

@@ -1,4 +1,3 @@
-using System.Buffers.Binary;
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Keys;
 using DynaCluster.Model.Time;
@@ -25,7 +24,7 @@ internal sealed class VersionWalk : IDisposable
     /// <param name="highHash">The inclusive upper bound of the hashes.</param>
     public VersionWalk(PartitionState state, uint table, ReadOnlySpan<byte> low, ulong highHash)
     {
-        byte[] edge = highHash == ulong.MaxValue ? [] : EdgeOf(highHash + 1);
+        byte[] edge = highHash == ulong.MaxValue ? [] : KeyCodec.HashPrefix(highHash + 1);
         (_items, _tombstones) = state.OpenCursors(
             new StateRange(
                 ColumnFamily.Items,
@@ -48,14 +47,6 @@ internal sealed class VersionWalk : IDisposable
     public ReadOnlySpan<byte> Item => ItemHeader.ItemOf(Current.Value);
 
     private IStorageCursor Current => IsTombstone ? _tombstones : _items;
-
-    /// <summary>The prefix that all keys with this hash have after the table id.</summary>
-    public static byte[] EdgeOf(ulong hash)
-    {
-        byte[] edge = new byte[sizeof(ulong)];
-        BinaryPrimitives.WriteUInt64BigEndian(edge, hash);
-        return edge;
-    }
 
     public bool MoveNext()
     {

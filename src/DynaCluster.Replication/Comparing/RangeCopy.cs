@@ -1,4 +1,4 @@
-using System.Buffers.Binary;
+using DynaCluster.Model.Keys;
 using DynaCluster.Protocol;
 using Google.Protobuf;
 
@@ -38,19 +38,12 @@ internal sealed class RangeCopy(long begun, IEnumerable<HashRange> differing)
         }
         else if (!IsAtOrAfter(place.CopiedTo, next.Low))
         {
-            advanced.CopiedTo = ByteString.CopyFrom(KeyPrefixOf(next.Low));
+            advanced.CopiedTo = ByteString.CopyFrom(KeyCodec.HashPrefix(next.Low));
         }
 
         return advanced;
     }
 
-    private static bool IsAtOrAfter(ByteString key, ulong hash) => key.Span.SequenceCompareTo(KeyPrefixOf(hash)) >= 0;
-
-    /// <summary>The prefix, after the table id, of all keys with this hash.</summary>
-    private static byte[] KeyPrefixOf(ulong hash)
-    {
-        byte[] edge = new byte[sizeof(ulong)];
-        BinaryPrimitives.WriteUInt64BigEndian(edge, hash);
-        return edge;
-    }
+    private static bool IsAtOrAfter(ByteString key, ulong hash)
+        => key.Span.SequenceCompareTo(KeyCodec.HashPrefix(hash)) >= 0;
 }

@@ -234,12 +234,13 @@ public static partial class ItemJsonReader
         }
     }
 
-    private static ApiException WrongType(in Utf8JsonReader json, string target) => new(json.TokenType switch
+    internal static ApiException WrongType(in Utf8JsonReader json, string target) => new(json.TokenType switch
     {
         JsonTokenType.StartObject => ApiErrors.StructureNotExpected,
         JsonTokenType.StartArray => ApiErrors.UnrecognizedCollection(ClassPrefix + "java.lang." + target),
         JsonTokenType.True => ApiErrors.CannotBeConverted("TRUE_VALUE", target),
         JsonTokenType.False => ApiErrors.CannotBeConverted("FALSE_VALUE", target),
+        JsonTokenType.String => ApiErrors.CannotBeConverted("STRING_VALUE", target),
         JsonTokenType.Number => ApiErrors.CannotBeConverted(
             json.ValueSpan.IndexOfAny(".eE"u8) < 0 ? "NUMBER_VALUE" : "DECIMAL_VALUE", target),
         _ => ApiErrors.CannotBeConverted("NULL_VALUE", target),

@@ -203,15 +203,5 @@ public ref partial struct RequestJson
 
     /// <summary>The error of a value of another JSON type than the model's.</summary>
     /// <param name="target">The type of the service model: String, Integer, Long, Boolean …</param>
-    public readonly ApiException WrongType(string target) => new(Reader.TokenType switch
-    {
-        JsonTokenType.StartObject => ApiErrors.StructureNotExpected,
-        JsonTokenType.StartArray => ApiErrors.UnrecognizedCollection("class java.lang." + target),
-        JsonTokenType.True => ApiErrors.CannotBeConverted("TRUE_VALUE", target),
-        JsonTokenType.False => ApiErrors.CannotBeConverted("FALSE_VALUE", target),
-        JsonTokenType.String => ApiErrors.CannotBeConverted("STRING_VALUE", target),
-        JsonTokenType.Number => ApiErrors.CannotBeConverted(
-            Reader.ValueSpan.IndexOfAny(".eE"u8) < 0 ? "NUMBER_VALUE" : "DECIMAL_VALUE", target),
-        _ => ApiErrors.CannotBeConverted("NULL_VALUE", target),
-    });
+    public readonly ApiException WrongType(string target) => ItemJsonReader.WrongType(in Reader, target);
 }

@@ -1,4 +1,3 @@
-using System.Text;
 using DynaCluster.Expressions;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
@@ -8,6 +7,7 @@ using DynaCluster.Model.Tables;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
+using DynaCluster.Router.Messages;
 using DynaCluster.Router.Parameters;
 using DynaCluster.Router.Ranges;
 using Google.Protobuf;
@@ -24,9 +24,9 @@ public static class ExportFilterCompiler
         using ItemWriter scratch = new();
         ExpressionMembers expressions = new()
         {
-            KeyCondition = Utf8Of(given.HasKeyConditionExpression, given.KeyConditionExpression),
-            Filter = Utf8Of(given.HasFilterExpression, given.FilterExpression),
-            Projection = Utf8Of(given.HasProjectionExpression, given.ProjectionExpression),
+            KeyCondition = Utf8Text.Of(given.HasKeyConditionExpression, given.KeyConditionExpression),
+            Filter = Utf8Text.Of(given.HasFilterExpression, given.FilterExpression),
+            Projection = Utf8Text.Of(given.HasProjectionExpression, given.ProjectionExpression),
         };
         expressions.Read(given.ExpressionAttributeNames, given.ExpressionAttributeValues, scratch);
         Outcome<Substitutions?> substitutions = expressions.Substitutions(scratch);
@@ -74,7 +74,4 @@ public static class ExportFilterCompiler
 
         return plans.Error;
     }
-
-    private static ReadOnlyMemory<byte>? Utf8Of(bool isPresent, string text)
-        => isPresent ? Encoding.UTF8.GetBytes(text) : (ReadOnlyMemory<byte>?)null;
 }

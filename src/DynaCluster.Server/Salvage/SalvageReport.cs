@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using DynaCluster.Jobs.Salvage;
+using DynaCluster.Model.Errors;
 using DynaCluster.Node.Salvage;
 using DynaCluster.Protocol;
 
@@ -47,7 +48,8 @@ internal sealed class SalvageReport(SalvageOptions options, StoppedCluster stopp
         if (newerUntilMs is { } until)
         {
             _notes.Add($"The archive may be newer than the directories: its timeline {timeline} has changes up to "
-                + $"{Time(until)}. `dyna backup list --lost` shows which tables can be restored from there.");
+                + $"{ApiErrors.TimeText(until)}. `dyna backup list --lost` shows which tables can be restored from "
+                + "there.");
         }
         else if (!isOwn && data.Catalog.Recovery.ArchiveId != 0 && !options.IsStaging
             && data.Ranges.Any(static range => range.UncertainFromMs is not null))
@@ -76,7 +78,7 @@ internal sealed class SalvageReport(SalvageOptions options, StoppedCluster stopp
         .. UncertainWrites(),
         .. from part in data.Discarded.GroupBy(static one => one.Id)
            let tables = part.SelectMany(static one => one.Tables).ToArray()
-           select $"The transaction {part.Key} of {Time(part.Min(static one => one.PreparedAtMs))} "
+           select $"The transaction {part.Key} of {ApiErrors.TimeText(part.Min(static one => one.PreparedAtMs))} "
                + (part.First().IsAborted ? "had not committed" : "may have committed")
                + $", and is discarded for {Count(tables.Length, "item")} of {NamesOf(tables)}.",
         .. stopped.Catalog is null
@@ -119,9 +121,6 @@ internal sealed class SalvageReport(SalvageOptions options, StoppedCluster stopp
     private static string Count(long count, string noun)
         => string.Create(CultureInfo.InvariantCulture, $"{count:N0} {noun}{(count == 1 ? "" : "s")}");
 
-    private static string Time(long unixMs) => DateTimeOffset.FromUnixTimeMilliseconds(unixMs)
-        .ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
-
     private static string Hashes(ulong low, ulong high) => string.Create(
         CultureInfo.InvariantCulture,
         $"the hashes {low:x16}-{high:x16} ({(high - low + 1.0) / ulong.MaxValue * 100:0.####} % of all keys)");
@@ -135,7 +134,7 @@ internal sealed class SalvageReport(SalvageOptions options, StoppedCluster stopp
 
     private IEnumerable<string> UncertainWrites()
     {
-        string Since(long unixMs) => Time(Math.Max(unixMs, data.Catalog.Cluster.CreatedAtMs));
+        string Since(long unixMs) => ApiErrors.TimeText(Math.Max(unixMs, data.Catalog.Cluster.CreatedAtMs));
 
         foreach (SalvagedRange range in data.Ranges)
         {

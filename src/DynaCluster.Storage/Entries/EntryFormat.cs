@@ -80,20 +80,6 @@ internal static class EntryFormat
         _ => throw new InvariantBrokenException("an entry that is written has one of the known kinds"),
     };
 
-    public static int WriteVarint(Span<byte> target, int value)
-    {
-        uint rest = checked((uint)value);
-        int at = 0;
-        while (rest >= 0x80)
-        {
-            target[at++] = (byte)(0x80 | (rest & 0x7F));
-            rest >>= 7;
-        }
-
-        target[at++] = (byte)rest;
-        return at;
-    }
-
     public static int ReadVarint(ReadOnlySpan<byte> source, ref int at)
     {
         ulong value = 0;

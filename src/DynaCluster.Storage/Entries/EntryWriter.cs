@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using DynaCluster.Model;
 using DynaCluster.Model.Changes;
+using DynaCluster.Model.Items;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Records;
 
@@ -245,12 +246,12 @@ public sealed class EntryWriter : IDisposable
         Reserve(2 + (2 * EntryFormat.VarintBytesMax) + key.Length + Math.Max(valueLength, 0));
         _buffer[_length++] = (byte)kind;
         _buffer[_length++] = (byte)family;
-        _length += EntryFormat.WriteVarint(_buffer.AsSpan(_length), key.Length);
+        _length += ItemFormat.WriteVarint(_buffer.AsSpan(_length), key.Length);
         key.CopyTo(_buffer.AsSpan(_length));
         _length += key.Length;
         if (valueLength >= 0)
         {
-            _length += EntryFormat.WriteVarint(_buffer.AsSpan(_length), valueLength);
+            _length += ItemFormat.WriteVarint(_buffer.AsSpan(_length), valueLength);
         }
 
         MutationCount++;
