@@ -14,8 +14,6 @@ namespace DynaCluster.Router.Ranges;
 internal readonly record struct RangePlans(
     ByteString Filter, ByteString Projection, KeySelection? Selection, List<string>? FilterNames)
 {
-    public static RangePlans None { get; } = new(ByteString.Empty, ByteString.Empty, null, null);
-
     public static Outcome<RangePlans> OfScan(
         ExpressionCompiler compiler, in ExpressionMembers expressions, in LegacyMembers legacy, ItemWriter scratch)
     {
