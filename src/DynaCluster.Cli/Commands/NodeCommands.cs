@@ -38,8 +38,7 @@ internal static class NodeCommands
         command.SetAction(async (parsed, token) =>
         {
             ulong id = connector.IdOf(parsed.GetValue(node), parsed);
-            (AdminClient client, _) = await connector.OpenAsync(parsed, token);
-            using AdminClient owned = client;
+            using AdminClient client = (await connector.OpenAsync(parsed, token)).Client;
             await client.TransferLeadershipAsync(parsed.GetValue(group), id, token);
             context.WriteLine($"Node {id} is now the leader of group {parsed.GetValue(group)}.");
             return CliExitCodes.Done;

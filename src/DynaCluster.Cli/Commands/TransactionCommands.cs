@@ -25,8 +25,7 @@ internal static class TransactionCommands
         connector.AddTo(command);
         command.SetAction(async (parsed, token) =>
         {
-            (AdminClient client, _) = await connector.OpenAsync(parsed, token);
-            using AdminClient owned = client;
+            using AdminClient client = (await connector.OpenAsync(parsed, token)).Client;
             context.Console.Write(TransactionView.Of(await client.ListTransactionsAsync(token), context.Time));
             return CliExitCodes.Done;
         });
@@ -63,8 +62,7 @@ internal static class TransactionCommands
                 }
             }
 
-            (AdminClient client, _) = await connector.OpenAsync(parsed, token);
-            using AdminClient owned = client;
+            using AdminClient client = (await connector.OpenAsync(parsed, token)).Client;
             IReadOnlyList<uint> groups = await client.ReleaseTransactionAsync(
                 parsed.GetValue(id)!, Environment.UserName, token); // the argument is required
             context.WriteLine(groups.Count == 0
