@@ -2,7 +2,6 @@ using DynaCluster.Consensus.Elections;
 using DynaCluster.Consensus.Engine;
 using DynaCluster.Consensus.Frames;
 using DynaCluster.Consensus.Links;
-using DynaCluster.Consensus.Replication;
 
 namespace DynaCluster.Consensus;
 

@@ -1,7 +1,6 @@
 using DynaCluster.Consensus.Elections;
 using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Logs;
-using DynaCluster.Consensus.Replication;
 using DynaCluster.Consensus.Snapshots;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using DynaCluster.Cli.Views;
 using DynaCluster.Client.Admin;
-using DynaCluster.Protocol;
 using Spectre.Console;
 
 namespace DynaCluster.Cli.Commands;

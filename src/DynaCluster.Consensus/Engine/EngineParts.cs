@@ -2,7 +2,6 @@ using DotNext.Net.Cluster.Consensus.Raft;
 using DynaCluster.Consensus.Elections;
 using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Logs;
-using DynaCluster.Consensus.Replication;
 using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Consensus.Engine;

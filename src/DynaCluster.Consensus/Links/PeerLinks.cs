@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Protocol.Channels;
 using DynaCluster.Protocol.Security;
 using Microsoft.Extensions.Logging;

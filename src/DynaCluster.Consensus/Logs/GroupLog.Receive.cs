@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Model.Log;

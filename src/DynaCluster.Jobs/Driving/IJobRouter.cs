@@ -1,4 +1,3 @@
-using DynaCluster.Archive.Reading;
 using DynaCluster.Files.Bulk;
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;

@@ -1,6 +1,5 @@
 using System.Globalization;
 using DynaCluster.Model;
-using DynaCluster.Node.Runs;
 using DynaCluster.Node.Transactions;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;

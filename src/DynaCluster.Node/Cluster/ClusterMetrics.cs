@@ -2,7 +2,6 @@ using System.Diagnostics.Metrics;
 using DynaCluster.Node.Control;
 using DynaCluster.Node.Groups;
 using DynaCluster.Node.Hosting;
-using DynaCluster.Node.Runs;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Safety;
 using DynaCluster.Telemetry.Metrics;

@@ -1,10 +1,4 @@
-using DynaCluster.Consensus;
-using DynaCluster.Model.Files;
-using DynaCluster.Node.Control;
-using DynaCluster.Node.Telemetry;
-using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
-using DynaCluster.Routing;
 using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.Extensions.Hosting;

@@ -1,18 +1,14 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Elections;
-using DynaCluster.Consensus.Replication;
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
-using DynaCluster.Model.Time;
 using DynaCluster.Node.Control;
-using DynaCluster.Node.Groups;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Disks;
 using Google.Protobuf;
-using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Node.Cluster;
 

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using DynaCluster.Consensus.Ports;
-using DynaCluster.Model;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Rules;

@@ -1,7 +1,6 @@
 using System.Collections.Frozen;
 using DynaCluster.Model;
 using DynaCluster.Node.Groups;
-using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Node.Cluster;

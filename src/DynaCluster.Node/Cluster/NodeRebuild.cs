@@ -1,8 +1,5 @@
-using DynaCluster.Model;
 using DynaCluster.Model.Files;
-using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
-using DynaCluster.Routing;
 using DynaCluster.Storage.Folders;
 using Google.Protobuf;
 

@@ -1,5 +1,4 @@
 using DynaCluster.Consensus.Links;
-using DynaCluster.Model;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;

@@ -7,7 +7,6 @@ using DynaCluster.Placement.Plans;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Safety;
 using DynaCluster.Routing;
-using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Node.Control;
 

@@ -6,7 +6,6 @@ using DynaCluster.Placement.Plans;
 using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
-using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Node.Control;
 

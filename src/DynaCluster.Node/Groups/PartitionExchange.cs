@@ -6,7 +6,6 @@ using DynaCluster.Model.Flows;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Protocol;
-using DynaCluster.Routing;
 using DynaCluster.Telemetry.Traces;
 using Google.Protobuf;
 using Grpc.Core;

@@ -1,5 +1,4 @@
 using DynaCluster.Capacity.Services;
-using DynaCluster.Consensus;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Tables;
 using DynaCluster.Node.Sequencing;

@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Groups;
@@ -6,10 +5,8 @@ using DynaCluster.Node.Recovery;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Node.Streams;
 using DynaCluster.Node.Telemetry;
-using DynaCluster.Protocol;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Entries;
-using DynaCluster.Storage.Partitions;
 
 namespace DynaCluster.Node.Hosting;
 

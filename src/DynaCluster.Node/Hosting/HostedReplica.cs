@@ -1,5 +1,4 @@
 using DynaCluster.Consensus;
-using DynaCluster.Consensus.Snapshots;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Groups;

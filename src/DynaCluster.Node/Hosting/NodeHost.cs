@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using DynaCluster.Capacity.Services;
 using DynaCluster.Consensus;
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
@@ -9,7 +8,6 @@ using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
-using DynaCluster.Routing;
 using DynaCluster.Telemetry.Audit;
 using Microsoft.Extensions.Logging;
 

@@ -1,4 +1,3 @@
-using DynaCluster.Consensus;
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Model.Time;
@@ -10,7 +9,6 @@ using DynaCluster.Placement.Runs;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using DynaCluster.Storage.Disks;
-using DynaCluster.Storage.Engines;
 using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Node.Hosting;

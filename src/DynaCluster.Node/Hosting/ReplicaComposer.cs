@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using DynaCluster.Consensus;
-using DynaCluster.Model;
 using DynaCluster.Model.Changes;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;

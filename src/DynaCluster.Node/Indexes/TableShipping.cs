@@ -9,7 +9,6 @@ using DynaCluster.Node.Telemetry;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Entries;
-using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Node.Indexes;
 

@@ -3,7 +3,6 @@ using System.IO.Hashing;
 using DynaCluster.Model;
 using DynaCluster.Model.Keys;
 using DynaCluster.Model.Time;
-using DynaCluster.Node.Items;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Partitions;
 using Google.Protobuf;

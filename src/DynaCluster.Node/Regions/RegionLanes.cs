@@ -5,7 +5,6 @@ using DynaCluster.Model.Time;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Engines;
-using DynaCluster.Storage.Entries;
 using DynaCluster.Storage.Partitions;
 
 namespace DynaCluster.Node.Regions;

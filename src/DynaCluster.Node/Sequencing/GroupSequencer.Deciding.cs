@@ -1,4 +1,3 @@
-using DynaCluster.Consensus;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Tables;
@@ -7,8 +6,6 @@ using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Entries;
-using DynaCluster.Storage.Records;
-using Google.Protobuf;
 
 namespace DynaCluster.Node.Sequencing;
 

@@ -1,6 +1,5 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
-using DynaCluster.Model.Flows;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Replication.Comparing;

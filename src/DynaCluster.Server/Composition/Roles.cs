@@ -19,7 +19,6 @@ using DynaCluster.Node.Salvage;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Identity;
 using DynaCluster.Protocol.Channels;
-using DynaCluster.Protocol.Security;
 using DynaCluster.Replication;
 using DynaCluster.Replication.Links;
 using DynaCluster.Replication.Owners;

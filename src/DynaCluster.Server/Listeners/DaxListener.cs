@@ -12,12 +12,8 @@ using DynaCluster.Router.Identity;
 using DynaCluster.Router.Requests;
 using DynaCluster.Server.Options;
 using DynaCluster.Telemetry.Metrics;
-using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
-using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Server.Listeners;
 

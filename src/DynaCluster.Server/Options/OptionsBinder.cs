@@ -4,7 +4,6 @@ using DynaCluster.Model;
 using DynaCluster.Model.Quantities;
 using DynaCluster.Node.Expiry;
 using DynaCluster.Placement.Catalog;
-using DynaCluster.Protocol.Security;
 using DynaCluster.Router.Requests;
 
 namespace DynaCluster.Server.Options;

@@ -1,5 +1,4 @@
 using DynaCluster.Cluster.Tests.Hosts;
-using DynaCluster.CrashHost.Wire;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using DynaCluster.Simulation.Workloads;

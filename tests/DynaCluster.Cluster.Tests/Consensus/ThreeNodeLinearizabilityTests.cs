@@ -1,5 +1,4 @@
 using System.Globalization;
-using DynaCluster.Cluster.Tests.Fixtures;
 using DynaCluster.Cluster.Tests.Hosts;
 using DynaCluster.Linearizability.Checks;
 

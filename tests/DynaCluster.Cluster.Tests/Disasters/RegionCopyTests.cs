@@ -1,7 +1,6 @@
 using System.Net;
 using System.Text.RegularExpressions;
 using Amazon.DynamoDBv2;
-using Amazon.DynamoDBv2.Model;
 using DynaCluster.Cluster.Tests.Cli.Lab;
 using DynaCluster.Cluster.Tests.Fixtures;
 using DynaCluster.Cluster.Tests.Server.Salvage;

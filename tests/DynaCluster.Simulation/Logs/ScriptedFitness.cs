@@ -1,6 +1,5 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Elections;
-using DynaCluster.Consensus.Replication;
 
 namespace DynaCluster.Simulation.Logs;
 

@@ -1,6 +1,5 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Elections;
-using DynaCluster.Consensus.Replication;
 using DynaCluster.Model.Log;
 
 namespace DynaCluster.Simulation.Logs;

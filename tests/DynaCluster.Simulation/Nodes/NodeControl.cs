@@ -1,23 +1,18 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Elections;
 using DynaCluster.Consensus.Links;
-using DynaCluster.Consensus.Replication;
 using DynaCluster.Consensus.Snapshots;
 using DynaCluster.Model;
 using DynaCluster.Model.Files;
-using DynaCluster.Model.Flows;
 using DynaCluster.Model.Time;
 using DynaCluster.Node.Cluster;
 using DynaCluster.Node.Control;
 using DynaCluster.Node.Hosting;
-using DynaCluster.Node.Runs;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using DynaCluster.Routing.Links;
-using DynaCluster.Simulation.Checkers;
 using DynaCluster.Storage.Disks;
-using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Simulation.Nodes;
 

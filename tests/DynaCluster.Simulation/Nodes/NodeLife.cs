@@ -5,7 +5,6 @@ using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Groups;
 using DynaCluster.Node.Hosting;
-using DynaCluster.Placement.Catalog;
 using DynaCluster.Replication;
 using DynaCluster.Routing;
 using DynaCluster.Routing.Items;

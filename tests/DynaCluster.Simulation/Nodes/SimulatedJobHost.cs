@@ -1,4 +1,3 @@
-using DynaCluster.Archive.Reading;
 using DynaCluster.Files.Bulk;
 using DynaCluster.Jobs.Driving;
 using DynaCluster.Model.Errors;

@@ -1,12 +1,9 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Elections;
 using DynaCluster.Consensus.Logs;
-using DynaCluster.Consensus.Replication;
 using DynaCluster.Consensus.Snapshots;
 using DynaCluster.Model;
-using DynaCluster.Model.Flows;
 using DynaCluster.Node.Cluster;
-using DynaCluster.Node.Control;
 using DynaCluster.Node.Expiry;
 using DynaCluster.Node.Groups;
 using DynaCluster.Node.Hosting;

@@ -1,14 +1,9 @@
 using DynaCluster.Archive.Reading;
 using DynaCluster.Jobs.Driving;
 using DynaCluster.Jobs.Services;
-using DynaCluster.Model.Errors;
 using DynaCluster.Model.Files;
-using DynaCluster.Model.Items;
 using DynaCluster.Node.Hosting;
-using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
-using DynaCluster.Router.Messages;
-using DynaCluster.Router.Requests;
 using DynaCluster.Routing;
 using DynaCluster.Simulation.Disks;
 using DynaCluster.Simulation.Worlds;

@@ -1,21 +1,11 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Logs;
-using DynaCluster.Model;
 using DynaCluster.Model.Flows;
-using DynaCluster.Node.Cluster;
-using DynaCluster.Node.Control;
-using DynaCluster.Node.Expiry;
-using DynaCluster.Node.Groups;
-using DynaCluster.Node.Hosting;
-using DynaCluster.Node.Sequencing;
 using DynaCluster.Protocol;
 using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Disks;
 using DynaCluster.Simulation.Logs;
-using DynaCluster.Simulation.Networks;
-using DynaCluster.Simulation.Workloads;
 using DynaCluster.Simulation.Worlds;
-using DynaCluster.Storage.Engines;
 
 namespace DynaCluster.Simulation.Nodes;
 

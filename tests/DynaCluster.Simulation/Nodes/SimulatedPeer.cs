@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using DynaCluster.Consensus;
 using DynaCluster.Model;
 using DynaCluster.Node.Cluster;
 using DynaCluster.Node.Control;

@@ -5,7 +5,6 @@ using DynaCluster.Consensus.Frames;
 using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Model;
-using DynaCluster.Model.Log;
 using DynaCluster.Tests.Consensus.Logs;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;

@@ -1,6 +1,5 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Logs;
-using DynaCluster.Model.Log;
 
 namespace DynaCluster.Tests.Consensus.Logs;
 

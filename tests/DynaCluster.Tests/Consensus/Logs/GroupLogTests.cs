@@ -1,7 +1,6 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Model;
-using DynaCluster.Model.Log;
 
 namespace DynaCluster.Tests.Consensus.Logs;
 

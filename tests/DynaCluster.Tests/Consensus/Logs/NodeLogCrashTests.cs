@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Logs;
-using DynaCluster.Model.Log;
 using DynaCluster.Simulation.Logs;
 using DynaCluster.Tests.Storage;
 using Microsoft.Extensions.Logging.Abstractions;

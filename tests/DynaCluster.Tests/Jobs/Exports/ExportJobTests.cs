@@ -2,14 +2,11 @@ using System.IO.Compression;
 using System.Text.Json.Nodes;
 using DynaCluster.Archive.Stores;
 using DynaCluster.Expressions;
-using DynaCluster.Model.Items;
 using DynaCluster.Model.Time;
 using DynaCluster.Protocol;
-using DynaCluster.Router.Messages;
 using DynaCluster.Router.Recovery;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Workloads;
-using DynaCluster.Tests.Archive.Buckets;
 using DynaCluster.Tests.Node.Items;
 
 namespace DynaCluster.Tests.Jobs.Exports;

@@ -1,10 +1,7 @@
-using DynaCluster.Model;
-using DynaCluster.Model.Time;
 using DynaCluster.Node.Cluster;
 using DynaCluster.Protocol;
 using DynaCluster.Simulation.Disks;
 using DynaCluster.Tests.Node.Control;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DynaCluster.Tests.Node.Cluster;
 

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Net;
-using DynaCluster.Consensus;
 using DynaCluster.Consensus.Ports;
 using DynaCluster.Node.Cluster;
 using DynaCluster.Node.Control;

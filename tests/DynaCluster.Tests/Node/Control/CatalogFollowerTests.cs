@@ -3,7 +3,6 @@ using DynaCluster.Node.Cluster;
 using DynaCluster.Node.Control;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Tests.Node.Cluster;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DynaCluster.Tests.Node.Control;
 

@@ -1,12 +1,10 @@
 using DynaCluster.Model;
 using DynaCluster.Node.Cluster;
 using DynaCluster.Node.Control;
-using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Worlds;
 using DynaCluster.Tests.Node.Cluster;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DynaCluster.Tests.Node.Control;
 

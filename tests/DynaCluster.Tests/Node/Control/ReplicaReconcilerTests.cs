@@ -1,15 +1,12 @@
-using DynaCluster.Model.Files;
 using DynaCluster.Node.Control;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Simulation.Worlds;
-using DynaCluster.Storage.Engines;
 using DynaCluster.Tests.Consensus.Links;
 using DynaCluster.Tests.Node.Cluster;
 using DynaCluster.Tests.Node.Hosting;
 using DynaCluster.Tests.Node.Sequencing;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DynaCluster.Tests.Node.Control;
 

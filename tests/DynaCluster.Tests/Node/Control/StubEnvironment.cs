@@ -1,6 +1,5 @@
 using DynaCluster.Consensus.Elections;
 using DynaCluster.Consensus.Links;
-using DynaCluster.Consensus.Replication;
 using DynaCluster.Consensus.Snapshots;
 using DynaCluster.Model;
 using DynaCluster.Model.Files;

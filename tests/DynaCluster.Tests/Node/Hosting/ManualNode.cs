@@ -1,7 +1,6 @@
 using DynaCluster.Consensus;
 using DynaCluster.Model;
 using DynaCluster.Model.Files;
-using DynaCluster.Node.Groups;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Simulation.Nodes;

@@ -1,16 +1,13 @@
 using DynaCluster.Consensus;
 using DynaCluster.Model;
-using DynaCluster.Model.Files;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using DynaCluster.Simulation.Workloads;
 using DynaCluster.Simulation.Worlds;
-using DynaCluster.Storage.Engines;
 using DynaCluster.Tests.Node.Items;
 using DynaCluster.Tests.Node.Sequencing;
 using Google.Protobuf;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DynaCluster.Tests.Node.Hosting;
 

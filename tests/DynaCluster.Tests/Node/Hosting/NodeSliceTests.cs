@@ -8,7 +8,6 @@ using DynaCluster.Tests.Node.Cluster;
 using DynaCluster.Tests.Node.Items;
 using DynaCluster.Tests.Node.Regions;
 using Microsoft.Extensions.Logging.Abstractions;
-using Xunit;
 
 namespace DynaCluster.Tests.Node.Hosting;
 

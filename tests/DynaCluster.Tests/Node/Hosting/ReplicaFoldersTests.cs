@@ -5,7 +5,6 @@ using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Consensus.Ports;
 using DynaCluster.Consensus.Snapshots;
-using DynaCluster.Model.Log;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Simulation.Disks;

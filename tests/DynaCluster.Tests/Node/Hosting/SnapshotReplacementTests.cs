@@ -1,15 +1,12 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Consensus.Snapshots;
-using DynaCluster.Model.Files;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Simulation.Worlds;
-using DynaCluster.Storage.Engines;
 using DynaCluster.Tests.Node.Cluster;
 using DynaCluster.Tests.Node.Sequencing;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DynaCluster.Tests.Node.Hosting;
 

@@ -1,12 +1,9 @@
 using DynaCluster.Consensus;
-using DynaCluster.Model.Files;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using DynaCluster.Simulation.Workloads;
-using DynaCluster.Storage.Engines;
 using DynaCluster.Tests.Node.Sequencing;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DynaCluster.Tests.Node.Hosting;
 

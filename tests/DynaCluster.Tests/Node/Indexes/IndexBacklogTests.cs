@@ -2,8 +2,6 @@ using System.Diagnostics.Metrics;
 using DynaCluster.Consensus;
 using DynaCluster.Model;
 using DynaCluster.Model.Changes;
-using DynaCluster.Model.Files;
-using DynaCluster.Model.Log;
 using DynaCluster.Node.Groups;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Node.Indexes;
@@ -12,7 +10,6 @@ using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using DynaCluster.Simulation.Worlds;
-using DynaCluster.Storage.Engines;
 using DynaCluster.Tests.Node.Cluster;
 using DynaCluster.Tests.Node.Hosting;
 using DynaCluster.Tests.Node.Items;
@@ -20,7 +17,6 @@ using DynaCluster.Tests.Node.Sequencing;
 using DynaCluster.Tests.Placement.Catalog;
 using DynaCluster.Tests.Routing.Links;
 using Google.Protobuf;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DynaCluster.Tests.Node.Indexes;
 

@@ -5,7 +5,6 @@ using DynaCluster.Node.Indexes;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Engines;
-using DynaCluster.Storage.Entries;
 using DynaCluster.Tests.Node.Items;
 using DynaCluster.Tests.Node.Sequencing;
 using Google.Protobuf;

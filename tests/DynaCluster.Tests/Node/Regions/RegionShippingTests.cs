@@ -1,6 +1,5 @@
 using DynaCluster.Model.Changes;
 using DynaCluster.Model.Time;
-using DynaCluster.Node.Items;
 using DynaCluster.Node.Regions;
 using DynaCluster.Protocol;
 using DynaCluster.Tests.Node.Items;

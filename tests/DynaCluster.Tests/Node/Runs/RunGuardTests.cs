@@ -8,7 +8,6 @@ using DynaCluster.Protocol;
 using DynaCluster.Tests.Node.Control;
 using DynaCluster.Tests.Placement.Runs;
 using Google.Protobuf;
-using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
 namespace DynaCluster.Tests.Node.Runs;

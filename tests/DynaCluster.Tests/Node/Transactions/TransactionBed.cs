@@ -1,15 +1,10 @@
-using DynaCluster.Consensus;
 using DynaCluster.Expressions;
-using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Keys;
-using DynaCluster.Model.Tables;
-using DynaCluster.Model.Time;
 using DynaCluster.Model.Topology;
 using DynaCluster.Node.Groups;
 using DynaCluster.Node.Sequencing;
-using DynaCluster.Node.Streams;
 using DynaCluster.Node.Transactions;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;

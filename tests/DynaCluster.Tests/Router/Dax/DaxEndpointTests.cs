@@ -1,5 +1,4 @@
 using System.Formats.Cbor;
-using System.Text;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;

@@ -1,5 +1,4 @@
 using System.Net;
-using DynaCluster.Model;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Identity;
 using DynaCluster.Protocol;

@@ -6,7 +6,6 @@ using DynaCluster.Simulation.Disks;
 using DynaCluster.Simulation.Logs;
 using DynaCluster.Simulation.Mutants;
 using DynaCluster.Simulation.Worlds;
-using Xunit;
 
 namespace DynaCluster.Tests.Simulation.Logs;
 

@@ -1,7 +1,6 @@
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Runs;
 using DynaCluster.Simulation.Workloads;
-using Xunit;
 
 namespace DynaCluster.Tests.Simulation.Runs;
 

@@ -2,7 +2,6 @@ using DynaCluster.Consensus.Logs;
 using DynaCluster.Model;
 using DynaCluster.Storage.Disks;
 using Microsoft.Extensions.Time.Testing;
-using Xunit;
 
 namespace DynaCluster.Tests.Storage.Disks;
 

@@ -6,7 +6,6 @@ using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Entries;
 using DynaCluster.Storage.Partitions;
 using Microsoft.Extensions.Time.Testing;
-using Xunit;
 
 namespace DynaCluster.Tests.Storage.Partitions;
 
