@@ -65,8 +65,6 @@ public sealed class NodeLog
 
     public long OperationCount { get; private set; }
 
-    public long ByteCount { get; private set; }
-
     /// <param name="wake">Called without the node log's lock whenever work is added to an empty queue.</param>
     public void Drive(Action wake)
     {
@@ -113,7 +111,6 @@ public sealed class NodeLog
         FailPoints.Reach(FailPoint.SyncedBeforeTold);
         CommitCount++;
         OperationCount += commit.Batch.Count;
-        ByteCount += commit.Batch.Bytes;
         foreach ((GroupLog? group, LogEnd end) in commit.Appended)
         {
             group.OnDurable(end);

@@ -26,10 +26,10 @@ public sealed class CachedReads : IDisposable
     public IReadOnlyList<StoredKey> MissedKeys => _missedKeys ?? (IReadOnlyList<StoredKey>)[];
 
     /// <summary>The open scope of this thread; null if reads may wait for the disk.</summary>
-    internal static CachedReads? Current => s_threadScope is { _isOpen: true } open ? open : null;
+    public static CachedReads? Current => s_threadScope is { _isOpen: true } open ? open : null;
 
     /// <summary>Whether this thread is in a scope whose results must be discarded.</summary>
-    internal static bool IsDiscarded => Current is { HasMissed: true };
+    public static bool IsDiscarded => Current is { HasMissed: true };
 
     /// <param name="throws">The first miss throws <see cref="CacheMissException"/>, for callers that must not continue
     /// with a wrong value.</param>
@@ -43,13 +43,13 @@ public sealed class CachedReads : IDisposable
 
     public void Dispose() => _isOpen = false;
 
-    internal void Miss(ColumnFamily family, ReadOnlySpan<byte> key)
+    public void Miss(ColumnFamily family, ReadOnlySpan<byte> key)
     {
         (_missedKeys ??= []).Add(new StoredKey(family, key.ToArray()));
         Miss();
     }
 
-    internal void Miss()
+    public void Miss()
     {
         HasMissed = true;
         if (_throws)

@@ -31,7 +31,7 @@ internal sealed unsafe class RocksBatch(RocksEngine engine) : StorageBatch
         }
     }
 
-    private protected override void AddPut(ColumnFamily family, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    protected override void AddPut(ColumnFamily family, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         ObjectDisposedException.ThrowIf(Handle == 0, this);
         KeysOf(family)?.Add(key);
@@ -59,7 +59,7 @@ internal sealed unsafe class RocksBatch(RocksEngine engine) : StorageBatch
         }
     }
 
-    private protected override void AddDelete(ColumnFamily family, ReadOnlySpan<byte> key)
+    protected override void AddDelete(ColumnFamily family, ReadOnlySpan<byte> key)
     {
         ObjectDisposedException.ThrowIf(Handle == 0, this);
         Deletions += KeysOf(family) is null ? 0 : 1;
@@ -70,7 +70,7 @@ internal sealed unsafe class RocksBatch(RocksEngine engine) : StorageBatch
         }
     }
 
-    private protected override void AddDeleteRange(
+    protected override void AddDeleteRange(
         ColumnFamily family, ReadOnlySpan<byte> low, ReadOnlySpan<byte> high)
     {
         ObjectDisposedException.ThrowIf(Handle == 0, this);
@@ -84,7 +84,7 @@ internal sealed unsafe class RocksBatch(RocksEngine engine) : StorageBatch
         }
     }
 
-    private protected override void ClearMutations()
+    protected override void ClearMutations()
     {
         RocksNative.rocksdb_writebatch_clear(Handle);
         _deletedRanges.Clear();

@@ -43,14 +43,14 @@ public abstract class StorageBatch : IDisposable
 
     public abstract void Dispose();
 
-    private protected abstract void AddPut(ColumnFamily family, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);
+    protected abstract void AddPut(ColumnFamily family, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);
 
-    private protected abstract void AddDelete(ColumnFamily family, ReadOnlySpan<byte> key);
+    protected abstract void AddDelete(ColumnFamily family, ReadOnlySpan<byte> key);
 
-    private protected abstract void AddDeleteRange(
+    protected abstract void AddDeleteRange(
         ColumnFamily family, ReadOnlySpan<byte> low, ReadOnlySpan<byte> high);
 
-    private protected abstract void ClearMutations();
+    protected abstract void ClearMutations();
 
     private void Add(int bytes)
     {

@@ -5,6 +5,7 @@ using DynaCluster.Node.Expiry;
 using DynaCluster.Node.Splitting;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
+using DynaCluster.Simulation.Disks;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Partitions;
 using DynaCluster.Storage.Records;

@@ -1,6 +1,7 @@
 using DynaCluster.Model.Topology;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
+using DynaCluster.Simulation.Disks;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Partitions;
 using DynaCluster.Storage.Records;

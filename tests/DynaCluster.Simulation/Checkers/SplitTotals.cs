@@ -1,5 +1,6 @@
 using DynaCluster.Model.Keys;
 using DynaCluster.Node.Sequencing;
+using DynaCluster.Simulation.Disks;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Storage.Engines;
 

@@ -1,6 +1,7 @@
 using DynaCluster.Consensus;
 using DynaCluster.Model.Log;
 using DynaCluster.Protocol;
+using DynaCluster.Simulation.Disks;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Entries;
 

@@ -8,6 +8,7 @@ using DynaCluster.Node.Hosting;
 using DynaCluster.Replication;
 using DynaCluster.Routing;
 using DynaCluster.Routing.Items;
+using DynaCluster.Simulation.Disks;
 using DynaCluster.Simulation.Logs;
 using DynaCluster.Simulation.Worlds;
 using DynaCluster.Storage.Engines;

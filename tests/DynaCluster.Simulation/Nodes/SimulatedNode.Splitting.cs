@@ -4,6 +4,7 @@ using DynaCluster.Node.Hosting;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Safety;
 using DynaCluster.Simulation.Checkers;
+using DynaCluster.Simulation.Disks;
 using DynaCluster.Storage.Engines;
 
 namespace DynaCluster.Simulation.Nodes;

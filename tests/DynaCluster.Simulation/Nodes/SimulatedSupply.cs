@@ -3,6 +3,7 @@ using DynaCluster.Consensus.Logs;
 using DynaCluster.Consensus.Snapshots;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Protocol;
+using DynaCluster.Simulation.Disks;
 using DynaCluster.Simulation.Logs;
 using DynaCluster.Simulation.Worlds;
 using Google.Protobuf;
@@ -82,7 +83,7 @@ internal sealed class SimulatedSupply(SimulatedNode node, NodeControl control, N
     /// <summary>As in production, the request for the members also keeps the source's log after the copy.</summary>
     private GroupSnapshot Copy(NodeLife source, ReplicaIdentity replica)
     {
-        (LogPosition position, Storage.Engines.MemoryEngine state) =
+        (LogPosition position, MemoryEngine state) =
             source.CopyState(replica.Group) ?? throw new IOException("The node has no replica of the group");
         LogRequest request = RequestOf(replica, position, isMembersOnly: true);
         if (state.DamagedFamily is not null)

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using DynaCluster.Protocol;
 using DynaCluster.Simulation.Checkers;
+using DynaCluster.Simulation.Disks;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Runs;
 using DynaCluster.Storage.Engines;

@@ -2,6 +2,7 @@ using DynaCluster.Model;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Simulation.Checkers;
+using DynaCluster.Simulation.Disks;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Runs;
 using DynaCluster.Simulation.Worlds;

@@ -1,5 +1,6 @@
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol.Safety;
+using DynaCluster.Simulation.Disks;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Storage.Engines;
 

@@ -1,4 +1,5 @@
 using System.Text;
+using DynaCluster.Simulation.Disks;
 using DynaCluster.Storage.Engines;
 using Xunit;
 

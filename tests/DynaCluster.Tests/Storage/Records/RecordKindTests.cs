@@ -6,6 +6,7 @@ using DynaCluster.Node.Expiry;
 using DynaCluster.Node.Items;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Simulation.Disks;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Entries;
 using DynaCluster.Storage.Partitions;

@@ -1,4 +1,6 @@
-namespace DynaCluster.Storage.Engines;
+using DynaCluster.Storage.Engines;
+
+namespace DynaCluster.Simulation.Disks;
 
 internal sealed class MemoryBatch : StorageBatch
 {
@@ -22,17 +24,17 @@ internal sealed class MemoryBatch : StorageBatch
         return moment;
     }
 
-    private protected override void AddPut(ColumnFamily family, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    protected override void AddPut(ColumnFamily family, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
         => _mutations.Add((MutationKind.Put, family, key.ToArray(), value.ToArray()));
 
-    private protected override void AddDelete(ColumnFamily family, ReadOnlySpan<byte> key)
+    protected override void AddDelete(ColumnFamily family, ReadOnlySpan<byte> key)
         => _mutations.Add((MutationKind.Delete, family, key.ToArray(), []));
 
-    private protected override void AddDeleteRange(
+    protected override void AddDeleteRange(
         ColumnFamily family, ReadOnlySpan<byte> low, ReadOnlySpan<byte> high)
         => _mutations.Add((MutationKind.DeleteRange, family, low.ToArray(), high.ToArray()));
 
-    private protected override void ClearMutations() => _mutations.Clear();
+    protected override void ClearMutations() => _mutations.Clear();
 
     private static MemorySnapshot WithoutRange(MemorySnapshot moment, ColumnFamily family, byte[] low, byte[] high)
     {

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
+using DynaCluster.Storage.Engines;
 
-namespace DynaCluster.Storage.Engines;
+namespace DynaCluster.Simulation.Disks;
 
 internal sealed class MemoryCursor : IStorageCursor
 {

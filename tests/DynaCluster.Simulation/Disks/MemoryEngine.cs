@@ -2,8 +2,9 @@ using System.Collections.Immutable;
 using System.IO.Hashing;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
+using DynaCluster.Storage.Engines;
 
-namespace DynaCluster.Storage.Engines;
+namespace DynaCluster.Simulation.Disks;
 
 /// <summary>
 /// A group's state in memory, for tests and the simulator. It uses immutable sorted sets, so a cursor or a flush only
