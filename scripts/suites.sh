@@ -73,7 +73,7 @@ Faults under load; the optional argument is the number of rounds
   histories           Leaders that are killed, stopped and changed, with a linearizability check (25).
   capacity            The rate that three nodes admit for a throttled table, also after kill -9 of its coordinator.
   chaos-mutants       Chaos runs must detect a server without syncs, and one without the read barrier. Needs root.
-  guards              The simulator must detect the removal of each of the router's and controller's guards in
+  guards              The simulator must detect the removal of each of the production guards in
                       scripts/guards. The optional arguments are their names.
 
 With --processes, the suites backups, cache, elasticity, faults and strong leave out their simulations.
