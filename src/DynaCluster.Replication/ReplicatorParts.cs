@@ -38,7 +38,7 @@ public sealed record ReplicatorParts
     public GatewayCall Gateways { get; init; } = GatewayCalls.None;
 
     /// <summary>The node's run record, and what it has recorded; null if it has no data directory.</summary>
-    public RunLedger? Runs { get; init; }
+    public required RunLedger? Runs { get; init; }
 
     /// <summary>Counts the units of the writes that arrive from other regions; null if nothing is counted.</summary>
     public TableMeters? Meters { get; init; }

@@ -42,7 +42,7 @@ public sealed class PeerLinks : IAsyncDisposable
     /// <summary>The certificates for incoming and outgoing links, or null for plaintext.</summary>
     public NodeCertificates? Certificates { get; }
 
-    public PeerRuns Runs { get; init; } = PeerRuns.None;
+    public required PeerRuns Runs { get; init; } = PeerRuns.None; // the constructor refers to it
 
     public PeerDirectory Directory { get; } = new();
 

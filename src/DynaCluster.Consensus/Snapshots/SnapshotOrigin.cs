@@ -8,10 +8,10 @@ namespace DynaCluster.Consensus.Snapshots;
 public sealed record SnapshotOrigin(GroupLog Log, Action<string> Checkpoint)
 {
     /// <inheritdoc cref="ReplicatedState.IsDamaged"/>
-    public Func<bool> IsDamaged { get; init; } = static () => false;
+    public required Func<bool> IsDamaged { get; init; }
 
     /// <inheritdoc cref="ReplicatedState.Suspect"/>
-    public Action Suspect { get; init; } = static () => { };
+    public required Action Suspect { get; init; }
 
     public static SnapshotOrigin Of(GroupLog log, ReplicatedState state)
         => new(log, state.Checkpoint) { IsDamaged = () => state.IsDamaged, Suspect = state.Suspect };

@@ -39,7 +39,7 @@ public sealed record JobContext
     public required bool IsArchiveNamed { get; init; }
 
     /// <summary>The node's run record; null if it has no data directory.</summary>
-    public RunLedger? Runs { get; init; }
+    public required RunLedger? Runs { get; init; }
 
     /// <summary>Null unless the node uses S3.</summary>
     public S3Settings? S3 { get; init; }
@@ -53,8 +53,8 @@ public sealed record JobContext
 
     public required TimeProvider Time { get; init; }
 
-    /// <summary>Decides whether anything may be deleted by time. By default, <see cref="Time"/> is trusted.</summary>
-    public GroupClock Clock { get => field ??= GroupClock.Of(Time); init; }
+    /// <summary>Decides whether anything may be deleted by time.</summary>
+    public required GroupClock Clock { get; init; }
 
     /// <summary>Not thread-safe: use <see cref="NewRandom"/>.</summary>
     public required Random Random { private get; init; }

@@ -22,7 +22,7 @@ public sealed class GroupClock(NodeClock node, Func<bool> isAlone) : TimeProvide
 
     /// <summary>The clock of a single node that never postpones deletions.</summary>
     public static GroupClock Of(TimeProvider time)
-        => new(new NodeClock(time, Limits.ClockOffsetMax, TimeSpan.Zero), static () => true);
+        => new(new NodeClock(time, Limits.ClockOffsetMax, TimeSpan.Zero) { IsCompared = false }, static () => true);
 
     public override DateTimeOffset GetUtcNow() => node.Now(isAlone());
 

@@ -24,7 +24,7 @@ public sealed class NodeClock(TimeProvider time, TimeSpan offsetMax, TimeSpan de
     public TimeSpan OffsetMax => offsetMax;
 
     /// <summary>False if nothing compares this clock with others, so that it counts as agreed.</summary>
-    public bool IsCompared { get; init; }
+    public required bool IsCompared { get; init; }
 
     /// <summary>Whether this clock has been compared with another one since the start.</summary>
     public bool HasReading => _reading is not null;

@@ -21,5 +21,5 @@ internal sealed class EntryService(EntryServiceParts parts) : Protocol.Cluster.C
 internal sealed record EntryServiceParts(Guid Incarnation, bool Bootstraps = false)
 {
     /// <inheritdoc cref="ClusterEntry.Seen"/>
-    public Func<IEnumerable<ByteString>> Seen { get; init; } = static () => [];
+    public required Func<IEnumerable<ByteString>> Seen { get; init; }
 }

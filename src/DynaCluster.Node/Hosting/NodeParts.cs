@@ -25,7 +25,7 @@ public sealed record NodeParts
     public required IReplicaStorage Storage { get; init; }
 
     /// <summary>Fetches snapshots and log entries from other nodes; null if the node never fetches any.</summary>
-    public ReplicaSupply? Supply { get; init; }
+    public required ReplicaSupply? Supply { get; init; }
 
     /// <summary>Gives stores new data keys; null if they are not on a disk.</summary>
     public StoreRebuilder? Rebuilder { get; init; }

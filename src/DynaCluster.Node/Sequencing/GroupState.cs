@@ -20,7 +20,7 @@ internal sealed class GroupState(PartitionState state, EntriesInFlight inFlight,
     public Func<LogEntry, Task<bool>>? CreateChildAsync { get; init; }
 
     /// <summary>The replica's condition; null if nothing checks it.</summary>
-    public ReplicaCondition? Condition { get; init; }
+    public required ReplicaCondition? Condition { get; init; }
 
     /// <summary>A held node composes its replicas before it is confirmed, and opens their logs afterwards.</summary>
     public required RunLedger? Runs { private get; init; }

@@ -31,7 +31,7 @@ internal sealed record SequencerParts
     public ChangeBacklog Backlog { get; init; } = new();
 
     /// <summary>Called when an epoch begins to serve.</summary>
-    public Action Serving { get; init; } = static () => { };
+    public required Action Serving { get; init; }
 
     /// <summary>The functions that add mutations to a schema change's entry, in the order in which they run.</summary>
     public required IReadOnlyList<SchemaEffect> SchemaEffects { get; init; }
@@ -54,10 +54,10 @@ internal sealed record SequencerParts
     public required TimeProvider Time { get; init; }
 
     /// <summary>The same clock as <see cref="Time"/>, with the time by which data expires.</summary>
-    public GroupClock Clock { get => field ??= GroupClock.Of(Time); init; }
+    public required GroupClock Clock { get; init; }
 
     /// <summary>Whether all nodes can apply an entry that sets the commit clock back.</summary>
-    public Func<bool> AllowsClockReset { get; init; } = static () => true;
+    public required Func<bool> AllowsClockReset { get; init; }
 
     /// <summary>Used only by the sequencer's task.</summary>
     public required Random Random { get; init; }

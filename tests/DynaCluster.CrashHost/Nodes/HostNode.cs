@@ -55,7 +55,10 @@ public sealed partial class HostNode : IAsyncDisposable
         _store = new BlockingLogStore(SegmentLogStore.Open(Path.Combine(options.Folder, "raftlog"), options.Syncs));
         _log = new NodeLog(_store, ProcessEnd.Now);
         _thread = new NodeLogThread(_log);
-        _links = new PeerLinks(s_cluster, (ulong)options.Node, TimeProvider.System, _logging.CreateLogger<PeerLinks>());
+        _links = new PeerLinks(s_cluster, (ulong)options.Node, TimeProvider.System, _logging.CreateLogger<PeerLinks>())
+        {
+            Runs = PeerRuns.None,
+        };
         _cluster = new HostCluster(options.Clients, TimeProvider.System);
         _places = new HostPlaces(options, _links.Directory);
         _shelf = new SnapshotStore(
@@ -122,7 +125,7 @@ public sealed partial class HostNode : IAsyncDisposable
             Cluster = Connect(),
             Storage = new Storage(this),
             Supply = _supply,
-            Clock = new(TimeProvider.System, Limits.ClockOffsetMax, Limits.DeletionDelayMax),
+            Clock = new(TimeProvider.System, Limits.ClockOffsetMax, Limits.DeletionDelayMax) { IsCompared = false },
             Time = TimeProvider.System,
             Random = new Random(_options.Node),
             Logging = _logging,

@@ -2,7 +2,6 @@ using DynaCluster.Consensus;
 using DynaCluster.Model.Log;
 using DynaCluster.Protocol;
 using DynaCluster.Simulation.Disks;
-using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Entries;
 
 namespace DynaCluster.Simulation.Checkers;

@@ -11,7 +11,6 @@ using DynaCluster.Routing.Items;
 using DynaCluster.Simulation.Disks;
 using DynaCluster.Simulation.Logs;
 using DynaCluster.Simulation.Worlds;
-using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Partitions;
 using Google.Protobuf;
 

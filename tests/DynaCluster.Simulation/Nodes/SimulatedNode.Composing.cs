@@ -58,7 +58,7 @@ public sealed partial class SimulatedNode
                 Time = process.Time,
                 Clock = forms.HasFaultyNodes && control is not null
                     ? control.Clock
-                    : new(process.Time, Limits.ClockOffsetMax, deletionDelayMax: TimeSpan.Zero),
+                    : new(process.Time, Limits.ClockOffsetMax, deletionDelayMax: TimeSpan.Zero) { IsCompared = false },
                 Random = new Random(_world.Random.Next()),
                 Logging = new NodeEvents(_cluster, Number) { IsQuiet = control is null },
                 Failed = fault => Stop(life, "a part of the node failed", fault),

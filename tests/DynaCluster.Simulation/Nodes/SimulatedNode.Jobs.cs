@@ -61,6 +61,7 @@ public sealed partial class SimulatedNode
             Partitions = life.CreateClient(forms.Through(new JobChannel(channel, _cluster, time)), _world.Random),
             Store = _cluster.Archive.Open(time),
             IsArchiveNamed = true,
+            Runs = null,
             SortSpace = SortSpace,
             Host = new SimulatedJobHost(),
             Router = new SimulatedJobHost(),

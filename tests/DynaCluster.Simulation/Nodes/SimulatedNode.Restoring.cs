@@ -1,7 +1,6 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Simulation.Disks;
-using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Partitions;
 
 namespace DynaCluster.Simulation.Nodes;

@@ -5,7 +5,6 @@ using DynaCluster.Protocol;
 using DynaCluster.Protocol.Safety;
 using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Disks;
-using DynaCluster.Storage.Engines;
 
 namespace DynaCluster.Simulation.Nodes;
 

@@ -6,7 +6,6 @@ using DynaCluster.Simulation.Disks;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Runs;
 using DynaCluster.Simulation.Worlds;
-using DynaCluster.Storage.Engines;
 
 namespace DynaCluster.Simulation.Workloads;
 

@@ -301,7 +301,10 @@ public sealed class RaftClusterTests
 
     private static PeerLinks ConnectAsFirstReplica(RaftClusterBed bed)
     {
-        PeerLinks links = new(GroupLogBed.Identity.Cluster, node: 99, TimeProvider.System, NullLogger.Instance);
+        PeerLinks links = new(GroupLogBed.Identity.Cluster, node: 99, TimeProvider.System, NullLogger.Instance)
+        {
+            Runs = PeerRuns.None,
+        };
         links.Directory.Set(2, bed.AddressOf(2));
         return links;
     }

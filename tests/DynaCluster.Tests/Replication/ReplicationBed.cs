@@ -32,6 +32,7 @@ internal sealed class ReplicationBed
                 Groups, ScriptedView.Of(Catalog) with { Leaders = group => Leaders.GetValueOrDefault(group, 1UL) },
                 Time, new Random(1)),
             Connect = _ => Other,
+            Runs = null,
             Time = Time,
             Random = new Random(2),
             Log = NullLogger.Instance,

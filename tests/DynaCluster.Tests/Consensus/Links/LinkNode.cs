@@ -31,7 +31,10 @@ public sealed class LinkNode : IAsyncDisposable
     {
         LinkLog log = new(id);
         PeerConnect connect = new GrpcPeers(claims ?? cluster ?? Cluster, id, tls: null, PeerRuns.None).ConnectAsync;
-        LinkNode node = new(new PeerLinks(cluster ?? Cluster, id, time ?? TimeProvider.System, log, connect), log);
+        LinkNode node = new(new PeerLinks(cluster ?? Cluster, id, time ?? TimeProvider.System, log, connect)
+        {
+            Runs = PeerRuns.None,
+        }, log);
         await node.OpenPortAsync();
         return node;
     }

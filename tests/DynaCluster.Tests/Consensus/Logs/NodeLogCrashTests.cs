@@ -80,7 +80,10 @@ public sealed class NodeLogCrashTests
         {
             RecordingState state = new();
             ReplicaIdentity identity = GroupLogBed.Identity with { Group = group };
-            PeerLinks links = new(identity.Cluster, 1, TimeProvider.System, NullLogger.Instance);
+            PeerLinks links = new(identity.Cluster, 1, TimeProvider.System, NullLogger.Instance)
+            {
+                Runs = PeerRuns.None,
+            };
             RaftGroup log = new(
                 new RaftNode(node, links, TimeProvider.System) { Fitness = new ScriptedFitness() },
                 identity, new Membership(identity.Replica), state,

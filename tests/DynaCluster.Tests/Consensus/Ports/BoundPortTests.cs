@@ -23,7 +23,7 @@ public sealed class BoundPortTests
             await using NodePort opened = await NodePort.OpenAsync(
                 port,
                 NullLoggerFactory.Instance,
-                [NodePortService.Of<EntryService>(new EntryServiceParts(door))]);
+                [NodePortService.Of<EntryService>(new EntryServiceParts(door) { Seen = () => [] })]);
             using ClusterClients clients = ServedMember.PatientClients();
             HelloResponse hello = await clients.To($"127.0.0.1:{opened.EndPoint.Port}")
                 .HelloAsync(TestContext.Current.CancellationToken);

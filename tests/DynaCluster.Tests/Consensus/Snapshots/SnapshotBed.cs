@@ -20,7 +20,7 @@ public sealed class SnapshotBed : IAsyncDisposable
 
     private readonly TemporaryFolder _folder = new();
     private readonly PeerLinks _links = new(
-        GroupLogBed.Identity.Cluster, 1, TimeProvider.System, NullLogger.Instance);
+        GroupLogBed.Identity.Cluster, 1, TimeProvider.System, NullLogger.Instance) { Runs = PeerRuns.None };
 
     private NodePort? _port;
 
@@ -29,7 +29,11 @@ public sealed class SnapshotBed : IAsyncDisposable
         Leader = leader;
         Snapshots = new SnapshotStore(
             GroupLogBed.Identity.Cluster, _folder["shelf"], time, new TransferThrottle(bytesPerSecond, time));
-        Snapshots.Register(GroupLogBed.Identity.Group, new SnapshotOrigin(leader.Log, CopyTo));
+        Snapshots.Register(GroupLogBed.Identity.Group, new SnapshotOrigin(leader.Log, CopyTo)
+        {
+            IsDamaged = static () => false,
+            Suspect = static () => { },
+        });
         Directory.CreateDirectory(Source);
     }
 

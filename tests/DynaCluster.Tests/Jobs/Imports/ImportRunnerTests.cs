@@ -7,6 +7,7 @@ using DynaCluster.Jobs.Driving;
 using DynaCluster.Jobs.Imports;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Files;
+using DynaCluster.Model.Time;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
@@ -220,6 +221,8 @@ public sealed class ImportRunnerTests : IPartitionChannel, IDisposable
             _time, new Random(1)),
         Store = new FolderStore(_bed.At("archive"), FreeSpace.Unlimited),
         IsArchiveNamed = false,
+        Runs = null,
+        Clock = GroupClock.Of(_time),
         SortSpace = new SortSpace(static () => new MemoryStream(), FreeSpace.Unlimited),
         Buckets = _bed.Buckets,
         Time = _time,

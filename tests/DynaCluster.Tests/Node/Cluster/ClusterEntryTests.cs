@@ -25,7 +25,7 @@ public sealed class ClusterEntryTests : IAsyncLifetime
     public async ValueTask InitializeAsync() => _other = await NodePort.OpenAsync(
         s_anywhere,
         NullLoggerFactory.Instance,
-        [NodePortService.Of<EntryService>(new EntryServiceParts(Guid.Empty))]);
+        [NodePortService.Of<EntryService>(new EntryServiceParts(Guid.Empty) { Seen = () => [] })]);
 
     public async ValueTask DisposeAsync()
     {

@@ -43,7 +43,8 @@ internal sealed class StubEnvironment(Func<string, IClusterPeer> peers) : INodeE
     public IEnumerable<ulong> LostLinks => [];
 
     public MemberContext Member(NodeDefinition self, CatalogView catalog, TimeProvider time) => new(
-        ServedMember.Cluster, self, new NodeClock(time, Limits.ClockOffsetMax, Limits.DeletionDelayMax),
+        ServedMember.Cluster, self,
+        new NodeClock(time, Limits.ClockOffsetMax, Limits.DeletionDelayMax) { IsCompared = true },
         NullLogger.Instance, static (message, cause) => Assert.Fail($"{message} {cause}"))
     {
         Environment = this,

@@ -3,7 +3,6 @@ using DynaCluster.Model;
 using DynaCluster.Model.Files;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Placement.Catalog;
-using DynaCluster.Simulation.Disks;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Storage.Engines;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -22,7 +21,8 @@ internal sealed class ManualNode(Func<ReplicaIdentity, Membership?, ReplicatedSt
     {
         Cluster = Adjust(LoneNode.Connect(Catalog, time, new(), FreeSpace.Unlimited, NullLogger.Instance)),
         Storage = this,
-        Clock = new(time, Limits.ClockOffsetMax, Limits.DeletionDelayMax),
+        Supply = null,
+        Clock = new(time, Limits.ClockOffsetMax, Limits.DeletionDelayMax) { IsCompared = false },
         Time = time,
         Random = new Random(1),
         Logging = NullLoggerFactory.Instance,

@@ -27,7 +27,10 @@ public sealed class ReplicaFoldersTests : IAsyncLifetime
 
     private readonly TemporaryFolder _folder = new();
     private readonly RocksResources _resources = new(32 * 1024 * 1024, 32 * 1024 * 1024);
-    private readonly PeerLinks _links = new(s_cluster, 1, TimeProvider.System, NullLogger.Instance);
+    private readonly PeerLinks _links = new(s_cluster, 1, TimeProvider.System, NullLogger.Instance)
+    {
+        Runs = PeerRuns.None,
+    };
     private OpenReplica _leader = null!; // set by InitializeAsync
     private SnapshotStore _shelf = null!; // set by InitializeAsync
     private NodePort _port = null!; // set by InitializeAsync
@@ -44,7 +47,11 @@ public sealed class ReplicaFoldersTests : IAsyncLifetime
         _leader.Log.BeginLeadership(_leader.Log.Term);
         _shelf = new SnapshotStore(
             s_cluster, _folder["shelf"], TimeProvider.System, new TransferThrottle(long.MaxValue, TimeProvider.System));
-        _shelf.Register(Group, new SnapshotOrigin(_leader.Log, _leader.State.Checkpoint));
+        _shelf.Register(Group, new SnapshotOrigin(_leader.Log, _leader.State.Checkpoint)
+        {
+            IsDamaged = static () => false,
+            Suspect = static () => { },
+        });
         _port = await NodePort.OpenAsync(
             new IPEndPoint(IPAddress.Loopback, 0), _links, NullLoggerFactory.Instance, _shelf);
         await WriteAsync("first", "1");
@@ -277,7 +284,7 @@ public sealed class ReplicaFoldersTests : IAsyncLifetime
             PartitionState state = new(
                 Group, RocksEngine.Open(_resources, folders.Current(Group), ReplicaFolders.OwnerOf(identity)),
                 TimeProvider.System);
-            GroupState applied = new(state, new EntriesInFlight(), static () => { }) { Runs = null };
+            GroupState applied = new(state, new EntriesInFlight(), static () => { }) { Runs = null, Condition = null };
             GroupLog log = await GroupLog.OpenAsync(node, identity, new Membership(s_leader.Replica), applied);
             return new OpenReplica(store, thread, state, log);
         }

@@ -17,7 +17,6 @@ using DynaCluster.Node.Telemetry;
 using DynaCluster.Node.Transactions;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
-using DynaCluster.Simulation.Disks;
 using DynaCluster.Simulation.Worlds;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Entries;
@@ -44,10 +43,12 @@ internal sealed class SequencerBed : IDisposable
         Time = time;
         Definition = table;
         State = new PartitionState(1, Engine, time);
-        Log.State = new GroupState(State, InFlight, static () => { }) { Runs = null };
+        Log.State = new GroupState(State, InFlight, static () => { }) { Runs = null, Condition = null };
         Schemas = new GroupSchemas(State);
         Sequencer = new GroupSequencer(new SequencerParts
         {
+            AllowsClockReset = static () => true,
+            Serving = static () => { },
             Log = Log,
             State = State,
             Reads = new StateReads(State, Disk, _metrics),
@@ -62,6 +63,7 @@ internal sealed class SequencerBed : IDisposable
             GatheredOperations = pace.Gathered,
             Timing = pace.Timing,
             Time = new SpentTime(this, time),
+            Clock = GroupClock.Of(new SpentTime(this, time)),
             Random = new Random(1),
             Metrics = _metrics,
             Events = NullLogger.Instance,

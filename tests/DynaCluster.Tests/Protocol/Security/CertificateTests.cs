@@ -119,7 +119,7 @@ public sealed class CertificateTests : IDisposable, ILogger
 
     private static Task<NodePort> OpenAsync(NodeCertificates? certificates) => NodePort.OpenAsync(
         new IPEndPoint(IPAddress.Loopback, 0), NullLoggerFactory.Instance,
-        [NodePortService.Of<EntryService>(new EntryServiceParts(Guid.Empty))], certificates);
+        [NodePortService.Of<EntryService>(new EntryServiceParts(Guid.Empty) { Seen = () => [] })], certificates);
 
     private async Task<bool> AnswersAsync(NodePort port, ChannelTls? tls)
     {

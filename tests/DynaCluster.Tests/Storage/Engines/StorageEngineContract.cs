@@ -1,7 +1,5 @@
 using System.Text;
-using DynaCluster.Simulation.Disks;
 using DynaCluster.Storage.Engines;
-using Xunit;
 
 namespace DynaCluster.Tests.Storage.Engines;
 

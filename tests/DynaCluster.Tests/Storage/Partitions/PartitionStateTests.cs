@@ -1,12 +1,10 @@
 using System.Text;
 using DynaCluster.Model;
 using DynaCluster.Model.Log;
-using DynaCluster.Simulation.Disks;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Entries;
 using DynaCluster.Storage.Partitions;
 using DynaCluster.Storage.Records;
-using Xunit;
 
 namespace DynaCluster.Tests.Storage.Partitions;
 
