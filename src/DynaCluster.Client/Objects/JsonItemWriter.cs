@@ -1,6 +1,5 @@
 using System.Text.Json;
 using DynaCluster.Protocol.Api;
-using Google.Protobuf;
 
 namespace DynaCluster.Client.Objects;
 

@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using DynaCluster.Client.Errors;
-using Grpc.Core;
 
 namespace DynaCluster.Client.Telemetry;
 

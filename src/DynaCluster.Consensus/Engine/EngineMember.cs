@@ -1,6 +1,5 @@
 using System.Net;
 using DotNext.IO;
-using DotNext.Net;
 using DotNext.Net.Cluster;
 using DotNext.Net.Cluster.Consensus.Raft;
 using DynaCluster.Consensus.Frames;

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Net;
-using DotNext.Buffers.Binary;
 using DotNext.Net.Cluster;
 using DynaCluster.Model;
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using DynaCluster.Consensus.Logs.Segments;
 using DynaCluster.Model.Encryption;
 using DynaCluster.Model.Files;
 

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using DynaCluster.Archive.Formats;
-using DynaCluster.Archive.Stores;
 using DynaCluster.Jobs.Driving;
 using DynaCluster.Jobs.Timelines;
 using DynaCluster.Model.Errors;

@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Keys;
 using DynaCluster.Model.Tables;
-using DynaCluster.Storage.Partitions;
 using DynaCluster.Storage.Records;
 
 namespace DynaCluster.Node.Items;

@@ -1,13 +1,10 @@
 using System.Runtime.InteropServices;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
-using DynaCluster.Model.Items;
-using DynaCluster.Model.Time;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Entries;
 using DynaCluster.Storage.Partitions;
-using DynaCluster.Storage.Records;
 using Google.Protobuf;
 
 namespace DynaCluster.Node.Items;

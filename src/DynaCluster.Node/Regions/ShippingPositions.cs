@@ -1,6 +1,5 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Changes;
-using DynaCluster.Model.Keys;
 using DynaCluster.Model.Tables;
 using DynaCluster.Model.Time;
 using DynaCluster.Node.Sequencing;

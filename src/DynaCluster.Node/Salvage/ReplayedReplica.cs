@@ -1,5 +1,4 @@
 using DynaCluster.Consensus;
-using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Log;
 using DynaCluster.Node.Cluster;

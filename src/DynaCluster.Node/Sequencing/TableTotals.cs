@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using DynaCluster.Model;
-using DynaCluster.Storage.Partitions;
 using DynaCluster.Storage.Records;
 
 namespace DynaCluster.Node.Sequencing;

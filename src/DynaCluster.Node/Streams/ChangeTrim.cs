@@ -1,7 +1,6 @@
 using DynaCluster.Model.Changes;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Protocol;
-using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Entries;
 using DynaCluster.Storage.Partitions;
 using DynaCluster.Storage.Records;

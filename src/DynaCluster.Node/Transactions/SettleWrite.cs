@@ -1,6 +1,4 @@
-using DynaCluster.Model;
 using DynaCluster.Model.Errors;
-using DynaCluster.Model.Tables;
 using DynaCluster.Node.Items;
 using DynaCluster.Node.Recovery;
 using DynaCluster.Node.Sequencing;

@@ -1,7 +1,6 @@
 using DynaCluster.Model.Time;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
-using DynaCluster.Replication.Links;
 
 namespace DynaCluster.Replication.Sync;
 

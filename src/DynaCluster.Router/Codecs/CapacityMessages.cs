@@ -4,7 +4,6 @@ using DynaCluster.Model.Tables;
 using DynaCluster.Protocol.Api;
 using DynaCluster.Router.Messages;
 using DynaCluster.Router.Metering;
-using DynaCluster.Router.Requests;
 
 namespace DynaCluster.Router.Codecs;
 

@@ -2,7 +2,6 @@ using System.Formats.Cbor;
 using System.Globalization;
 using System.Numerics;
 using System.Text;
-using DynaCluster.Model.Items;
 using DynaCluster.Model.Numbers;
 
 namespace DynaCluster.Router.Dax;

@@ -1,7 +1,6 @@
 using System.Globalization;
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
-using DynaCluster.Protocol;
 using DynaCluster.Protocol.Shapes;
 using DynaCluster.Router.Requests;
 

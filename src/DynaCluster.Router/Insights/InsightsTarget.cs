@@ -1,6 +1,5 @@
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
-using DynaCluster.Protocol;
 using DynaCluster.Protocol.Shapes;
 using DynaCluster.Router.Parameters;
 using DynaCluster.Router.Requests;

@@ -1,5 +1,3 @@
-using DynaCluster.Protocol.Api;
-
 namespace DynaCluster.Router.PartiQl;
 
 /// <summary>The keys that a condition can match: a sort key range within one partition or all partitions.</summary>

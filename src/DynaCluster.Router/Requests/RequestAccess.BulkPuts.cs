@@ -1,5 +1,4 @@
 using DynaCluster.Model.Errors;
-using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Identity;
 using DynaCluster.Policies.Documents;
 using DynaCluster.Policies.Evaluation;

@@ -1,6 +1,5 @@
 using System.Globalization;
 using DynaCluster.Placement.Catalog;
-using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
 using DynaCluster.Router.Http;
 using DynaCluster.Router.Recovery;

@@ -4,7 +4,6 @@ using DynaCluster.Server.Folders;
 using DynaCluster.Server.Logging;
 using DynaCluster.Server.Options;
 using DynaCluster.Storage.Folders;
-using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Server.Security;
 
