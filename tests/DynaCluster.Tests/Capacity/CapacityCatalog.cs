@@ -3,6 +3,7 @@ using DynaCluster.Model.Time;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
+using DynaCluster.Simulation.Disks;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Partitions;
 

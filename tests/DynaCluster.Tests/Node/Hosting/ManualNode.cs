@@ -3,6 +3,7 @@ using DynaCluster.Model;
 using DynaCluster.Model.Files;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Simulation.Disks;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Storage.Engines;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -2,6 +2,7 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Node.Regions;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Protocol;
+using DynaCluster.Simulation.Disks;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Partitions;
 using DynaCluster.Tests.Node.Items;

@@ -4,6 +4,7 @@ using DynaCluster.Node.Items;
 using DynaCluster.Node.Transactions;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
+using DynaCluster.Simulation.Disks;
 using DynaCluster.Storage.Disks;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Tests.Node.Items;

@@ -17,6 +17,7 @@ using DynaCluster.Node.Telemetry;
 using DynaCluster.Node.Transactions;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
+using DynaCluster.Simulation.Disks;
 using DynaCluster.Simulation.Worlds;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Entries;

@@ -3,6 +3,7 @@ using DynaCluster.Model.Log;
 using DynaCluster.Node.Splitting;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
+using DynaCluster.Simulation.Disks;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Runs;
 using DynaCluster.Simulation.Workloads;

@@ -3,6 +3,7 @@ using DynaCluster.Model.Log;
 using DynaCluster.Model.Time;
 using DynaCluster.Node.Streams;
 using DynaCluster.Protocol;
+using DynaCluster.Simulation.Disks;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Entries;
 using DynaCluster.Storage.Partitions;

@@ -1,4 +1,5 @@
 using System.Text;
+using DynaCluster.Simulation.Disks;
 using DynaCluster.Storage.Engines;
 
 namespace DynaCluster.Tests.Storage.Engines;

@@ -1,6 +1,7 @@
 using System.Text;
 using DynaCluster.Model;
 using DynaCluster.Model.Log;
+using DynaCluster.Simulation.Disks;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Entries;
 using DynaCluster.Storage.Partitions;

@@ -1,6 +1,7 @@
 using DynaCluster.Model.Keys;
 using DynaCluster.Model.Log;
 using DynaCluster.Model.Tables;
+using DynaCluster.Simulation.Disks;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Entries;
 using DynaCluster.Storage.Partitions;

@@ -5,6 +5,7 @@ using DynaCluster.Model.Tables;
 using DynaCluster.Node.Expiry;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Simulation.Disks;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Entries;
 using DynaCluster.Storage.Partitions;
