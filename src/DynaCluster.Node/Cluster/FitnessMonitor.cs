@@ -139,6 +139,7 @@ internal sealed class FitnessMonitor(MemberContext member, Func<CancellationToke
     internal async Task PollAsync()
     {
         CatalogSnapshot catalog = Catalog;
+        (DateTimeOffset begunAt, long begun) = (Time.GetUtcNow(), Time.GetTimestamp());
         PeerPoll[] all = await Task.WhenAll(catalog.Nodes.Values.Where(node => node.Id != Self
             && (node.State == NodeState.Active || catalog.NodesByReplica.Values.Contains(node.Id)))
             .Select(PollNodeAsync));
@@ -147,7 +148,14 @@ internal sealed class FitnessMonitor(MemberContext member, Func<CancellationToke
         HelloResponse[] hellos = [.. polls.Select(static poll => poll.Hello).OfType<HelloResponse>()];
         _isUnreached = hellos.Any(hello => hello.Unreached.Contains(Self));
         CompareClocks([.. polls.Select(static poll => poll.Clock).OfType<ClockReading>()], polls.Length);
-        AgreeOnTime(all); // a removed node votes until its replicas have moved
+
+        // The offsets are those from before a jump of the wall clock, and would give a wrong time after it.
+        if ((Time.GetUtcNow() - begunAt - Time.GetElapsedTime(begun)).Duration() <= member.Clock.OffsetMax)
+        {
+            ClockQuorum.Compare(member.Clock, Self, Catalog, all); // a removed node votes until its replicas have moved
+        }
+
+        NotePostponedDeletions();
         CompareLinks(all);
         CompareSpeeds(all);
         CompareDisks([.. polls.Where(static poll => poll.Node.Storage)
@@ -181,9 +189,8 @@ internal sealed class FitnessMonitor(MemberContext member, Func<CancellationToke
         }
     }
 
-    private void AgreeOnTime(PeerPoll[] polls)
+    private void NotePostponedDeletions()
     {
-        ClockQuorum.Compare(member.Clock, Self, Catalog, polls);
         bool postponedBefore = PostponesDeletions;
         bool postpones = member.Clock.PostponesDeletions(member.Replicas.AreAlone);
         _postponedPolls = postpones && !AwaitsClocks ? _postponedPolls + 1 : 0;

@@ -1,4 +1,6 @@
+using DynaCluster.Model.Time;
 using DynaCluster.Node.Cluster;
+using DynaCluster.Node.Control;
 using DynaCluster.Protocol;
 using DynaCluster.Simulation.Disks;
 using DynaCluster.Tests.Node.Control;
@@ -102,8 +104,25 @@ public sealed class FitnessMonitorTests : IAsyncLifetime
         Assert.False(watch.Disks.IsLowOnAnyOf(new(11, 12, 13)));
     }
 
+    [Fact]
+    public async Task A_clock_that_is_corrected_during_a_poll_is_not_corrected_twice()
+    {
+        _others[0].Show(Catalogs.Of(
+            2, [.. _others[0].View.Current.Nodes.Values], Catalogs.Placement(1, (11, 1), (12, 2), (13, 3))));
+        _time.Skew = TimeSpan.FromDays(-2);
+        await using FitnessMonitor watch = Watch();
+        await watch.PollAsync();
+        _others[1].OnHello = () => _time.Skew = TimeSpan.Zero;
+        await watch.PollAsync();
+        DateTimeOffset used = new GroupClock(Member.Clock, static () => false).GetUtcNow();
+        Assert.InRange((used - TimeProvider.System.GetUtcNow()).TotalHours, -1, 1);
+    }
+
+    private MemberContext Member => field ??=
+        new StubEnvironment(_clients.To) { Space = _space }.Member(Catalogs.Node(3), _others[0].View, _time);
+
     private FitnessMonitor Watch() => new(
-        new StubEnvironment(_clients.To) { Space = _space }.Member(Catalogs.Node(3), _others[0].View, _time),
+        Member,
         _ =>
         {
             _handedOver.TrySetResult();

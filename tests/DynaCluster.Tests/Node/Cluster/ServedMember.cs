@@ -40,6 +40,8 @@ internal sealed class ServedMember : IAsyncDisposable
     /// <summary>Called before its status is told.</summary>
     public Action OnStatus { get; set; } = static () => { };
 
+    public Action OnHello { get; set; } = static () => { };
+
     public Func<DigestRequest, DigestResponse> OnDigest { get; set; } = static _ => new();
 
     /// <summary>The replicas that it was asked to hand a leadership to.</summary>
@@ -80,7 +82,9 @@ internal sealed class ServedMember : IAsyncDisposable
         private static ByteString Name => ClusterClient.NameOf(Cluster);
 
         public override Task<HelloResponse> Hello(HelloRequest request, ServerCallContext context)
-            => Task.FromResult(new HelloResponse
+        {
+            member.OnHello();
+            return Task.FromResult(new HelloResponse
             {
                 ClusterId = Name,
                 Node = member._node,
@@ -90,6 +94,7 @@ internal sealed class ServedMember : IAsyncDisposable
                 Unreached = { member.Unreached },
                 ClockUs = (long)(TimeProvider.System.GetUtcNow() - DateTimeOffset.UnixEpoch).TotalMicroseconds,
             });
+        }
 
         public override async Task<JoinResponse> Join(JoinRequest request, ServerCallContext context)
         {
