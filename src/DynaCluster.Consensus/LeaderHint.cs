@@ -3,14 +3,14 @@ namespace DynaCluster.Consensus;
 /// <summary>The last known leader and its term.</summary>
 internal sealed class LeaderHint(long term, ulong replica)
 {
-    private readonly TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<ulong> _successor = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public long Term => term;
 
     public ulong Replica => replica;
 
-    /// <summary>Completes when the leader or the leader's term changes.</summary>
-    public Task Changed => _changed.Task;
+    /// <summary>Completes with the next leader when the leader or its term changes.</summary>
+    public Task<ulong> Successor => _successor.Task;
 
-    public void Replace() => _changed.TrySetResult();
+    public void Replace(ulong leader) => _successor.TrySetResult(leader);
 }

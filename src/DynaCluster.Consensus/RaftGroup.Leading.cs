@@ -191,6 +191,6 @@ public sealed partial class RaftGroup
             }
         }
 
-        before?.Replace();
+        before?.Replace(replica);
     }
 }

@@ -75,13 +75,12 @@ public sealed partial class RaftGroup
 
         public Task ExpireTimeoutAsync() => engine.Cluster.ExpireTimeoutAsync();
 
-        public async Task<ulong> PauseLeadershipAsync(long term)
+        public Task<ulong> PauseLeadershipAsync(long term)
         {
             LeaderHint hint = group._leader;
             group.RevokeLeadership();
             group._barrier!.GiveUpLease(term); // set by StartAsync
-            await hint.Changed;
-            return group._leader.Replica;
+            return hint.Successor;
         }
 
         public void ResumeLeadership() => group.GainLeadership(engine, group._engineLost);

@@ -74,7 +74,7 @@ public sealed class ClusterNode : INodeEnvironment, IAsyncDisposable
         _disk = new DiskNode(settings, Identity, _context, logging);
         _meter = new NodeMeter(Space, settings);
         _catalogCopy = new CatalogCopyFile(settings.Folder, settings.Keys);
-        Member = new ClusterMember(_context);
+        Member = new ClusterMember(_context); // after everything that it gets through this environment
 
         // The directory entry of groups/ must be durable, because the log may trim what is flushed there.
         DurableFile.SyncFolder(settings.Folder);

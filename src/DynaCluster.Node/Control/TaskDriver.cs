@@ -143,7 +143,7 @@ internal sealed class TaskDriver(MemberContext member, IClusterView nodes, IPart
         }
         catch (OperationCanceledException) when (!token.IsCancellationRequested)
         {
-            return Waiting("the group did not respond in member.Time; check the logs of its nodes");
+            return Waiting("the group did not respond in time; check the logs of its nodes");
         }
         finally
         {

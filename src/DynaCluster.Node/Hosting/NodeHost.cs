@@ -112,6 +112,9 @@ public sealed class NodeHost : IAsyncDisposable
     /// <summary>Whether the node has started and not stopped, so that replicas can be opened and closed.</summary>
     public bool IsStarted => _defined && !_stopped;
 
+    /// <summary>Whether all replicas have stopped and their states are closed.</summary>
+    public bool HasClosed { get; private set; }
+
     /// <inheritdoc cref="StartAsync(Action, CancellationToken)" path="/summary"/>
     public Task StartAsync(CancellationToken token) => StartAsync(static () => { }, token);
 
@@ -262,6 +265,8 @@ public sealed class NodeHost : IAsyncDisposable
             replica.State.Flush();
             replica.State.Dispose();
         }
+
+        HasClosed = true;
     }
 
     private (GroupReplica Replica, Task Served)[] CloseGates()

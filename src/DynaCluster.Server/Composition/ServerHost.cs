@@ -306,7 +306,7 @@ public sealed class ServerHost(ServerOptions options, ProcessLog processLog) : I
     {
         WarnOfCreationOptions(node.Host.Catalog.Current.Cluster);
         NodeCapacity counts = node.Host.Partitions.Capacity;
-        (counts.Patterns.IsOff, counts.HasLostPatterns) = (!options.CountsPatterns, node.Runs?.HasRunBefore == true);
+        (counts.Patterns.IsOff, counts.HasLostPatterns) = (!options.CountsPatterns, node.Runs.HasRunBefore);
         counts.Recent = options.RecordsRequests ? new RecentRequests(TimeProvider.System) : null;
         CapacityTasks capacity = _components.Add(Roles.CreateCapacity(node, _logging, random, Fail));
         capacity.Start();
