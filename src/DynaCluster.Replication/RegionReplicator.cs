@@ -42,8 +42,7 @@ public sealed class RegionReplicator : IAsyncDisposable
     private object? _chosen;
     private Task _running = Task.CompletedTask;
 
-    /// <param name="trust">With null, other regions are not authenticated.</param>
-    public RegionReplicator(ReplicatorParts parts, RegionTrust? trust = null)
+    public RegionReplicator(ReplicatorParts parts)
     {
         _parts = parts;
         _links = new RegionLinks(parts.Connect);
@@ -53,7 +52,7 @@ public sealed class RegionReplicator : IAsyncDisposable
         Metrics = new ReplicationMetrics(() => _pump.Pending());
         _service = new RegionsServiceParts(parts, _links)
         {
-            Gossip = new RegionGossip(parts, _survey, _links) { Trust = trust ?? RegionTrust.None },
+            Gossip = new RegionGossip(parts, _survey, _links),
             Receiver = new RegionReceiver(parts),
             Ranges = new RegionRanges(parts),
         };
@@ -87,7 +86,6 @@ public sealed class RegionReplicator : IAsyncDisposable
 
     private RegionAdminParts AdminParts => new(_parts, _links, _survey, _service.Ranges)
     {
-        Trust = _service.Gossip.Trust,
         Probe = _service.Gossip.Probe,
     };
 
@@ -107,7 +105,7 @@ public sealed class RegionReplicator : IAsyncDisposable
 
     /// <inheritdoc cref="RegionCallers.Admit(HttpContext, uint)"/>
     public bool AdmitRegion(HttpContext call, uint claimedRegion)
-        => new RegionCallers(_parts, _service.Gossip.Trust).Admit(call, claimedRegion);
+        => new RegionCallers(_parts, _parts.Trust).Admit(call, claimedRegion);
 
     public void Start() => _running = Task.WhenAll(SurveyAsync(), FollowCatalogAsync(), ProbeAsync());
 

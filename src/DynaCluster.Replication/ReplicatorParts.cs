@@ -30,6 +30,8 @@ public sealed record ReplicatorParts
     /// </summary>
     public required Func<RegionDefinition, IRegionChannel> Connect { get; init; }
 
+    public required RegionTrust Trust { get; init; }
+
     /// <summary>The client for the calls that other regions send to this node. It gives up soon, because they can use
     /// another node.</summary>
     public PartitionClient GatewayClient { get => field ?? Client; init; }

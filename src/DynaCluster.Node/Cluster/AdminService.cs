@@ -194,7 +194,7 @@ internal sealed record AdminServiceParts(
     NodeIdentity Identity, CatalogView View, ClusterClients Clients, IPartitionChannel Cluster, TimeProvider Time)
 {
     /// <summary>The node was started with authentication on.</summary>
-    public bool RequiresCredentials { get; init; }
+    public required bool RequiresCredentials { get; init; }
 
     public required ClusterNode Node { get; init; }
 

@@ -54,7 +54,7 @@ public sealed record DiskNodeSettings
     public string? KeyringFile { get; init; }
 
     /// <summary>Whether a cluster that this node creates requires authentication from the start.</summary>
-    public bool RequiresCredentials { get; init; }
+    public required bool RequiresCredentials { get; init; }
 
     /// <summary>The throughput mode of a cluster that this node creates.</summary>
     public Protocol.ThroughputMode Throughput { get; init; }
@@ -69,7 +69,7 @@ public sealed record DiskNodeSettings
     public string? AdvertisedHost { get; init; }
 
     /// <summary>The value of --site; empty if it was omitted.</summary>
-    public string Site { get; init; } = "";
+    public required string Site { get; init; }
 
     public required INodeOwner Owner { get; init; }
 

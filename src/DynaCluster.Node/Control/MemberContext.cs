@@ -31,10 +31,10 @@ internal sealed record MemberContext(
     public required ElasticitySettings Elasticity { get; init; }
 
     /// <summary>The value of --site; empty if it was omitted.</summary>
-    public string Site { get; init; } = "";
+    public required string Site { get; init; }
 
     /// <summary>The node announces the cluster's feature level instead of its own.</summary>
-    public bool HoldsLevel { get; init; }
+    public required bool HoldsLevel { get; init; }
 
     /// <summary>Everything that has been opened or started, for the stop.</summary>
     public ComponentStack Components { get; init; } = new();

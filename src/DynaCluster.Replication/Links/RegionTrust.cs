@@ -15,9 +15,6 @@ namespace DynaCluster.Replication.Links;
 /// <param name="AllowsClearText">Whether other regions may still lack a certificate that is trusted here.</param>
 public sealed record RegionTrust(NodeCertificates? Own, bool AllowsClearText)
 {
-    public static RegionTrust None { get; } =
-        new(null, AllowsClearText: true) { AsksForCredentials = static () => false };
-
     /// <summary>Whether this node requires users to authenticate.</summary>
     public required Func<bool> AsksForCredentials { get; init; }
 

@@ -14,7 +14,7 @@ namespace DynaCluster.Replication.Services;
 /// <summary>The admin service for managing regions, available on every replicator.</summary>
 internal sealed class RegionAdminService(RegionAdminParts parts) : RegionAdmin.RegionAdminBase
 {
-    private readonly RegionIntroduction _introduction = new(parts.Role, parts.Trust);
+    private readonly RegionIntroduction _introduction = new(parts.Role, parts.Role.Trust);
     private readonly TablePromotion _promotion = new(parts.Role, parts.Links);
 
     public override Task<InviteRegionResponse> InviteRegion(InviteRegionRequest request, ServerCallContext context)
@@ -27,7 +27,7 @@ internal sealed class RegionAdminService(RegionAdminParts parts) : RegionAdmin.R
         => _introduction.AcceptAsync(request, context.CancellationToken);
 
     public override Task<RemoveRegionResponse> RemoveRegion(RemoveRegionRequest request, ServerCallContext context)
-        => new RegionRemoval(parts.Role, parts.Trust).RemoveAsync(request, context.CancellationToken);
+        => new RegionRemoval(parts.Role, parts.Role.Trust).RemoveAsync(request, context.CancellationToken);
 
     public override Task<RejoinRegionResponse> RejoinRegion(RejoinRegionRequest request, ServerCallContext context)
         => new RegionRejoin(parts.Role, parts.Links).RunAsync(request, context.CancellationToken);
@@ -160,7 +160,5 @@ internal sealed class RegionAdminService(RegionAdminParts parts) : RegionAdmin.R
 internal sealed record RegionAdminParts(
     ReplicatorParts Role, RegionLinks Links, GroupSurvey Survey, RegionRanges Ranges)
 {
-    public RegionTrust Trust { get; init; } = RegionTrust.None;
-
     public LeaderProbe Probe { get; init; } = new(Role);
 }

@@ -9,7 +9,7 @@ namespace DynaCluster.Replication.Services;
 internal sealed class RegionsEndpoint(RegionsServiceParts parts) : Regions.RegionsBase
 {
     private readonly RegionsService _service = new(parts);
-    private readonly RegionCallers _callers = new(parts.Role, parts.Gossip.Trust);
+    private readonly RegionCallers _callers = new(parts.Role, parts.Role.Trust);
 
     public override Task<RegionHelloResponse> Hello(RegionHello request, ServerCallContext context)
         => _callers.Admit(context.GetHttpContext(), request) is { } rejection

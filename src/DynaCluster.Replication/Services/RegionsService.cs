@@ -56,7 +56,7 @@ internal sealed class RegionsService(RegionsServiceParts parts)
         if (hello.ProbedCluster.Length > 0)
         {
             response.ReachesProbed =
-                await new RegionRemoval(parts.Role, parts.Gossip.Trust).ReachesAsync(hello.ProbedCluster, token);
+                await new RegionRemoval(parts.Role, parts.Role.Trust).ReachesAsync(hello.ProbedCluster, token);
         }
 
         return response;
@@ -139,7 +139,7 @@ internal sealed class RegionsService(RegionsServiceParts parts)
         }
 
         AccessRecord? policy = catalog.Access.Find(AccessKind.TablePolicy, AccessRecords.NameOf(table.Id));
-        return new() { Replica = AccessRules.RulesOf(table, parts.Gossip.Trust.AsksForCredentials() ? policy : null) };
+        return new() { Replica = AccessRules.RulesOf(table, parts.Role.Trust.AsksForCredentials() ? policy : null) };
     }
 
     public Task<ClaimsResponse> ClaimsAsync(ClaimsRequest request, CancellationToken token)

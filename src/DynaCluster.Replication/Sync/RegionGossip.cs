@@ -12,7 +12,7 @@ namespace DynaCluster.Replication.Sync;
 /// </summary>
 internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, RegionLinks links)
 {
-    public RegionTrust Trust { get; init; } = RegionTrust.None;
+    private RegionTrust Trust => parts.Trust;
 
     public LeaderProbe Probe { get; } = new(parts);
 

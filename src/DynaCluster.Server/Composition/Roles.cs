@@ -229,6 +229,7 @@ public static class Roles
             Client = CreateClient(node, random),
             GatewayClient = CreateClient(node, random, retriesMax: Limits.GatewayRetriesMax),
             Gateways = gateways,
+            Trust = trust,
             Meters = node.Host.Partitions.Capacity.Meters,
             Runs = node.Runs,
             Connect = region => new RegionClient(
@@ -236,7 +237,7 @@ public static class Roles
             Time = TimeProvider.System,
             Random = new Random(random.Next()),
             Log = logging.CreateLogger("DynaCluster.Replication"),
-        }, trust);
+        });
 
     internal static GatewayClient CreateGateways(ClusterNode node, RegionTrust trust) => new(
         node.Host.Catalog, region => new RegionClient(region.Endpoints, TimeProvider.System, trust.TlsTo(region)),

@@ -54,6 +54,8 @@ internal sealed class NodeControl : INodeEnvironment
             Seeds = _node.Seeds,
             Groups = life.Groups,
             Elasticity = cluster.Elasticity,
+            Site = "",
+            HoldsLevel = false,
         };
 
         // It creates its directory only for checkpoints, which the simulator does not request.

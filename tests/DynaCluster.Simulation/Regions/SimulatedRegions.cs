@@ -113,6 +113,7 @@ public sealed class SimulatedRegions
                 : client,
             Gateways = life.Gateways,
             Connect = Connect,
+            Trust = new(null, AllowsClearText: true) { AsksForCredentials = static () => false },
             Time = life.Process.Time,
             Random = new Random(World.Random.Next()),
             Log = new NodeEvents(cluster, life.Node) { IsQuiet = true },

@@ -41,6 +41,8 @@ internal sealed class ServedNode : IAsyncDisposable
             {
                 Folder = folder,
                 Owner = new SilentOwner(),
+                Site = "",
+                RequiresCredentials = false,
                 Region = "us-east-1",
                 Account = "000000000000",
                 NodePort = new IPEndPoint(IPAddress.Loopback, 0),

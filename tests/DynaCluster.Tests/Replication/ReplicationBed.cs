@@ -33,6 +33,7 @@ internal sealed class ReplicationBed
                 Time, new Random(1)),
             Connect = _ => Other,
             Runs = null,
+            Trust = new(null, AllowsClearText: true) { AsksForCredentials = static () => false },
             Time = Time,
             Random = new Random(2),
             Log = NullLogger.Instance,

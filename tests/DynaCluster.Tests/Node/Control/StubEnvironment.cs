@@ -52,6 +52,8 @@ internal sealed class StubEnvironment(Func<string, IClusterPeer> peers) : INodeE
         Seeds = [],
         Groups = new(),
         Elasticity = new(),
+        Site = "",
+        HoldsLevel = false,
         Replicas = new(catalog),
     };
 

@@ -129,6 +129,8 @@ public sealed class NodeSliceTests : IDisposable
             {
                 Folder = _folder,
                 Owner = new SilentOwner(),
+                Site = "",
+                RequiresCredentials = false,
                 Region = "us-east-1",
                 Account = "000000000000",
                 NodePort = new IPEndPoint(IPAddress.Loopback, 0),
