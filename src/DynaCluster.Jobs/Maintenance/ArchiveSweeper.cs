@@ -123,7 +123,8 @@ internal sealed class ArchiveSweeper(JobContext context, ClusterArchive archive,
             directories.AddRange((await archive.ListDirectoriesAsync(parent, token)).Select(one => $"{parent}/{one}"));
         }
 
-        IEnumerable<string> known = catalog.Jobs.Concat(await context.Summaries.ListAsync(JobKind.Backup, token))
+        List<Job> backups = await context.Summaries.ListAsync(JobKind.Backup, token); // also refreshes the catalog
+        IEnumerable<string> known = catalog.Jobs.Concat(context.Catalog.Current.Jobs).Concat(backups)
             .Where(static job => job.Phase != JobPhase.Failed).Select(static job => job.Directory);
         foreach (string directory in directories.Except(known))
         {

@@ -24,6 +24,9 @@ public sealed class SimulatedArchive(SimulatedWorld world)
     /// <summary>Is called with PUT, GET, LIST or DELETE and the key at the start of each call. It may throw.</summary>
     public Action<string, string> Called { get; set; } = static (_, _) => { };
 
+    /// <summary>Is called like <see cref="Called"/>, and delays the call until its task completes.</summary>
+    public Func<string, string, Task> Gate { get; set; } = static (_, _) => Task.CompletedTask;
+
     /// <summary>The attempts to write a file while the archive was not mounted.</summary>
     public int StrayWrites { get; private set; }
 
@@ -34,6 +37,7 @@ public sealed class SimulatedArchive(SimulatedWorld world)
         string verb, string key, TimeProvider time, Func<T> effect, CancellationToken token)
     {
         Called(verb, key);
+        await Gate(verb, key);
         await DelayAsync(time, token);
         T result = effect();
         await DelayAsync(time, token);

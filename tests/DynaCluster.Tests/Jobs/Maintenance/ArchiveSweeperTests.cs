@@ -1,3 +1,4 @@
+using DynaCluster.Archive.Formats;
 using DynaCluster.Model.Time;
 using DynaCluster.Protocol;
 
@@ -7,6 +8,41 @@ namespace DynaCluster.Tests.Jobs.Maintenance;
 public sealed class ArchiveSweeperTests
 {
     private const string Manifest = "/copy.json";
+
+    [Fact]
+    public void A_backup_with_an_old_id_that_begins_during_a_sweep_stays() => RecoveryBed.Run(async bed =>
+    {
+        await bed.FillAsync(1, count: 3);
+        await bed.BackUpAsync();
+        await bed.Client.UntilAsync(static catalog => catalog.Recovery.RetentionTimeMs > 0);
+        TaskCompletionSource listing = new(), manifest = new();
+        (bool lists, bool finishes) = (false, false);
+        bed.Archive.Gate = (verb, key) =>
+        {
+            bool isListing = verb == "LIST" && key.TrimEnd('/').EndsWith("/backups", StringComparison.Ordinal);
+            bool isManifest = verb == "PUT" && key.EndsWith($"/{Manifests.Backup}", StringComparison.Ordinal);
+            (lists, finishes) = (lists || isListing, finishes || isManifest);
+            return isListing ? listing.Task : isManifest ? manifest.Task : Task.CompletedTask;
+        };
+        await bed.Client.UntilAsync(_ => lists);
+        Job job = new()
+        {
+            Id = JobId.Create(JobKind.Backup, bed.Cluster.World.Time.GetUtcNow().AddDays(-1), new Random(1)),
+            Table = new TableDefinition { Name = RecoveryBed.Name },
+            Backup = new BackupJob { Name = "slow" },
+        };
+        JobResponse begun = await bed.Client.AskAsync(new JobRequest { Begin = new BeginJob { Job = job } });
+        await bed.Client.UntilAsync(_ => finishes);
+        string[] files = bed.FilesWith(begun.Job.Directory);
+
+        listing.SetResult();
+        await bed.PassAsync(1);
+
+        Assert.NotEmpty(files);
+        Assert.Equal(files, bed.FilesWith(begun.Job.Directory));
+        manifest.SetResult();
+        Assert.Equal(await bed.ReadAsync(), await bed.RestoreAsync(await bed.Client.WaitAsync(begun)));
+    });
 
     [Fact]
     public void The_copy_before_the_start_of_the_period_stays_and_earlier_ones_are_deleted()
