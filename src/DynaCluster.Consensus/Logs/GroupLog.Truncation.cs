@@ -235,6 +235,7 @@ public sealed partial class GroupLog
     private void TruncatePrefix(long cut)
     {
         Invariant.That(cut <= _applied && cut <= _durable);
+        Invariant.That(cut <= _state.FlushedIndex);
         _start = new LogStart(new LogPosition(cut, TermOf(cut)), MembersAt(cut));
         while (_terms.Count > 1 && _terms[1].Index <= cut)
         {

@@ -73,13 +73,9 @@ internal sealed class ClusterArchive(JobContext context) : IObjectStore
     /// <returns>False if the bucket rejected a delete; that file and the later ones are then left.</returns>
     public async Task<bool> TryDeleteAsync(string directory, IEnumerable<string> names, CancellationToken token)
     {
-        if (!context.Log.Allows(
+        Require(
             directory.Split('/') is [var cluster, _, _, ..] && cluster == context.Catalog.Current.Cluster.ClusterId,
-            $"delete files in {directory}", "a cluster deletes files only in its own timelines"))
-        {
-            return true; // or the caller would mark them as deleted
-        }
-
+            $"delete files in {directory}", "a cluster deletes files only in its own timelines");
         try
         {
             foreach (string name in names)
@@ -107,11 +103,7 @@ internal sealed class ClusterArchive(JobContext context) : IObjectStore
         bool isUsed = context.Catalog.Current.Jobs.Any(job => job.IsActive
             && ((job.Directory == directory && (job.Backup is not null || job.BaseCopy is not null))
                 || (job.Source is { IsLost: false } source && source.Directory == directory)));
-        if (!context.Log.Allows(!isUsed, $"delete {directory}", "a backup or copy stays while a job uses it"))
-        {
-            return;
-        }
-
+        Require(!isUsed, $"delete {directory}", "a backup or copy stays while a job uses it");
         static bool IsManifest(string name) => name is Manifests.Backup or Manifests.Copy;
         string[] names = [.. (await ListAsync(directory, token)).Where(static name => !name.EndsWith('/'))];
         if (!await TryDeleteAsync(directory, names.OrderByDescending(IsManifest), token) && names.Any(IsManifest)
@@ -152,6 +144,15 @@ internal sealed class ClusterArchive(JobContext context) : IObjectStore
                 $"{Location} is not the cluster's archive, because its file {ArchiveIdentity.FileName} is "
                 + $"{(id == 0 ? "missing" : "different")}. Check --archive on node {context.Node}, and that the share "
                 + "is mounted.");
+        }
+    }
+
+    /// <summary>Fails the task, so that it does not record the files as deleted.</summary>
+    private void Require(bool holds, string step, string invariant)
+    {
+        if (!context.Log.Allows(holds, step, invariant))
+        {
+            throw new IOException($"Did not {step}. The log of node {context.Node} has the reason.");
         }
     }
 }

@@ -18,12 +18,10 @@ internal sealed class CatalogInvariants(CatalogEdit stored, ILogger events)
         _ => true,
     });
 
-    /// <summary>An owner that was rolled back may adopt an epoch after a seal and a commit that it has lost.</summary>
+    /// <summary>An owner that was rolled back may adopt any later owner, whose seal and commit it has lost.</summary>
     private static bool IsHandoverValid(GlobalTable before, GlobalTable? after)
         => before.Ownership is not { } old || after?.Ownership is not { } next || after.Id != before.Id
-            || (next.Owner == old.Owner ? next.Epoch >= old.Epoch
-                : !before.IsOwner() || (old.Sealed && next.Owner == old.Successor) ? next.Epoch > old.Epoch
-                : next.Epoch > old.Epoch + 1);
+            || (next.Owner == old.Owner ? next.Epoch >= old.Epoch : next.Epoch > old.Epoch);
 
     private bool AllowsTable(TableDefinition before, TableDefinition? after)
     {
@@ -40,8 +38,7 @@ internal sealed class CatalogInvariants(CatalogEdit stored, ILogger events)
         return events.Allows(!losesProtected, $"delete table {before.Name}", "a protected table is never deleted")
             && events.Allows(
                 before.Global is null || IsHandoverValid(before.Global, after.Global),
-                $"change the ownership of table {before.Name}",
-                "epochs only rise, and only a sealed table is handed over, to its successor");
+                $"change the ownership of table {before.Name}", "epochs only rise, and a new owner has a new one");
     }
 
     private bool AllowsPlacement(GroupPlacement before, GroupPlacement after) => events.Allows(

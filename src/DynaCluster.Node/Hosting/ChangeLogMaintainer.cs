@@ -1,3 +1,4 @@
+using DynaCluster.Model.Changes;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Groups;
@@ -7,6 +8,7 @@ using DynaCluster.Node.Streams;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Entries;
+using DynaCluster.Telemetry;
 
 namespace DynaCluster.Node.Hosting;
 
@@ -109,9 +111,9 @@ internal sealed class ChangeLogMaintainer(ReplicaTable replicas, StreamCatalogMa
             };
 
             // A confirmation that arrives between the two reads is then used by the next visit.
-            (bool isAwaited, bool isNeeded) = await replica.Core.Reads.RunAsync(one.Table, () => (
-                one is { HasChanges: true, UrgentUpTo: > 0 } && replica.Retention.IsAwaited(one.Table, one.UrgentUpTo),
-                trim.IsNeeded()));
+            bool isAwaited = one is { HasChanges: true, UrgentUpTo: > 0 } && await replica.Core.Reads.RunAsync(
+                one.Table, () => replica.Retention.IsAwaited(one.Table, one.UrgentUpTo));
+            bool isNeeded = await PrepareAsync(replica, one.Table, trim);
             visits.Add((one, isAwaited, isNeeded ? trim : null));
         }
 
@@ -150,8 +152,25 @@ internal sealed class ChangeLogMaintainer(ReplicaTable replicas, StreamCatalogMa
             replica.Core.Events.StreamTrimmedEarly(streams.NameOf(table), replica.Group);
         }
 
-        await replica.Sequencer.SubmitAsync(new ChangeTrim(table, ChangeTrim.Everything, shortened))
-            .WaitAsync(Stopping);
+        ChangeTrim trim = new(table, ChangeTrim.Everything, shortened);
+        if (await PrepareAsync(replica, table, trim))
+        {
+            await replica.Sequencer.SubmitAsync(trim).WaitAsync(Stopping);
+        }
+    }
+
+    /// <returns>Whether the trim deletes something, and nothing that a region, Kinesis or the journal needs.</returns>
+    private static async Task<bool> PrepareAsync(GroupReplica replica, uint table, ChangeTrim trim)
+    {
+        ChangeOffset? Stored() => trim.TrimsChanges ? ReplicaComposer.StoredPosition(replica.Core, table) : null;
+
+        // A consumer may be added or removed meanwhile, so only a position that both reads find counts.
+        (ChangeOffset? before, bool isNeeded, ChangeOffset? after, ChangeOffset mark) =
+            await replica.Core.Reads.RunAsync(
+                table, () => (Stored(), trim.IsNeeded(), Stored(), replica.Retention.MarkOf(table)));
+        return isNeeded && replica.Core.Events.Allows(
+            !(trim.Limit() > mark && trim.Limit() > before && trim.Limit() > after),
+            $"trim the changes of the table with id {table}", "a change stays until its consumers have it");
     }
 
     /// <summary>

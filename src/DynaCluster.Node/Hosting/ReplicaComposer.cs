@@ -325,9 +325,12 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
             : null;
 
     /// <summary>The offset before which indexes, other regions, the archive and Kinesis have all changes.</summary>
-    private static ChangeOffset? Confirmed(GroupReplica? replica, GroupCore core, uint table) => new[]
+    private static ChangeOffset? Confirmed(GroupReplica? replica, GroupCore core, uint table)
+        => new[] { ConfirmedByIndexes(replica, core.Schemas, table), StoredPosition(core, table) }.Min();
+
+    /// <summary>The same without the indexes, whose progress is not stored with each confirmation.</summary>
+    public static ChangeOffset? StoredPosition(GroupCore core, uint table) => new[]
     {
-        ConfirmedByIndexes(replica, core.Schemas, table),
         ShippingPositions.Confirmed(core.State, core.Schemas.Find(table)),
         JournalRecords.Confirmed(core.State, table),
         KinesisFeeds.Confirmed(core.State, table),

@@ -51,13 +51,19 @@ internal sealed class TombstonePurge(TableVersion table, byte[] from, ulong hori
         foreach ((byte[] scheduleKey, byte[] mark, byte[] key, Prefetched tombstone) in _found)
         {
             ReadOnlyMemory<byte> now = evaluation.Read(RecordKind.Tombstone, key, tombstone).GetValueOrDefault();
-            if (now.Span.SequenceEqual(mark) && events.Allows(
-                ItemHeader.Read(mark).Stamp.Time <= horizon, step, "a delete after the horizon keeps its tombstone"))
+            bool isCurrent = now.Span.SequenceEqual(mark);
+            if (events.Allows(
+                !isCurrent || ItemHeader.Read(mark).Stamp.Time <= horizon, step,
+                "a delete after the horizon keeps its tombstone"))
             {
-                evaluation.Delete(RecordKind.Tombstone, key);
+                if (isCurrent)
+                {
+                    evaluation.Delete(RecordKind.Tombstone, key);
+                }
+
+                evaluation.Delete(RecordKind.TombstoneTurn, scheduleKey);
             }
 
-            evaluation.Delete(RecordKind.TombstoneTurn, scheduleKey);
             tombstone.Value?.Dispose();
         }
 

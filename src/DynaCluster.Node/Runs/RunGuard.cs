@@ -66,9 +66,12 @@ internal sealed class RunGuard(MemberContext member, Func<IReadOnlyList<ReplicaS
         }
         else if (_doubt is { } doubt && (response.Refusal = FindObjection(doubt, acceptsLoss)).Length == 0)
         {
+            long violations = StepInvariants.Violations;
             if (Accept(doubt.Kind) is not { } outcome)
             {
-                response.Refusal = $"Node {member.Self.Id} cannot write to its data directory. Check the disk.";
+                response.Refusal = StepInvariants.Violations > violations
+                    ? $"Node {member.Self.Id} has stopped this step. See docs/runbooks/invariant-violated.md."
+                    : $"Node {member.Self.Id} cannot write to its data directory. Check the disk.";
                 return response;
             }
 

@@ -76,5 +76,6 @@ internal sealed class ChangeTrim(uint table, ChangeOffset upTo, ChangeRetention 
         _expiredShards = retention.ExpiredShards(table);
     }
 
-    private ChangeOffset Limit() => upTo < _kept ? upTo : _kept;
+    /// <summary>The offset before which the write deletes changes, once it is prepared.</summary>
+    public ChangeOffset Limit() => upTo < _kept ? upTo : _kept;
 }

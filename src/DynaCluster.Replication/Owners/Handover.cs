@@ -7,6 +7,7 @@ using DynaCluster.Replication.Links;
 using DynaCluster.Replication.Receiving;
 using DynaCluster.Replication.Sync;
 using DynaCluster.Replication.Telemetry;
+using DynaCluster.Telemetry;
 
 namespace DynaCluster.Replication.Owners;
 
@@ -130,6 +131,13 @@ internal sealed class Handover(uint tableId, HandoverParts parts)
         _seal = (closed.Global.Ownership.Epoch, _role.Time.GetTimestamp());
         HandoverStep step =
             await DecideAsync(closed, tokens, cancel => comparison.RecheckAsync(suspects, cancel), token);
+        bool isChecked = closed.Global.Ownership is { Sealed: true } seal && seal.Successor == successor.Id;
+        if (step == HandoverStep.Commit && !_role.Log.Allows(
+            isChecked, $"hand table {table.Name} over", "a table is sealed, and goes to the region that was compared"))
+        {
+            step = HandoverStep.Unseal;
+        }
+
         if (await StepAsync(closed, step, token, tokens.IsPossible) is not null && step == HandoverStep.Commit)
         {
             double milliseconds = _role.Time.GetElapsedTime(_seal.At).TotalMilliseconds;

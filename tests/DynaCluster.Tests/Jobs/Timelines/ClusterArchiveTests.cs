@@ -15,7 +15,8 @@ public sealed class ClusterArchiveTests
         string directory = pattern.Replace("OWN", bed.Catalog.Cluster.ClusterId, StringComparison.Ordinal);
         bed.Archive.Files[$"{directory}/file"] = [1];
 
-        await bed.Node.Serving!.Jobs!.Archive.DiscardAsync(directory, default);
+        await Assert.ThrowsAsync<IOException>(
+            () => bed.Node.Serving!.Jobs!.Archive.DiscardAsync(directory, default));
 
         Assert.Single(bed.FilesWith(directory));
         Assert.Contains("its own timelines", Assert.Single(violations));
@@ -31,7 +32,8 @@ public sealed class ClusterArchiveTests
         bed.Rejects = static request => request is ReplicationRequest; // the restore cannot finish
         await bed.BeginRestoreAsync(backup);
 
-        await bed.Node.Serving!.Jobs!.Archive.DiscardAsync(backup.Directory, default);
+        await Assert.ThrowsAsync<IOException>(
+            () => bed.Node.Serving!.Jobs!.Archive.DiscardAsync(backup.Directory, default));
 
         Assert.Equal(files, bed.FilesWith(backup.Directory));
         Assert.Contains("while a job uses it", Assert.Single(violations));

@@ -16,12 +16,11 @@ public sealed class CatalogInvariantsTests
     [Theory]
     [InlineData(true, Successor, 6, true)]
     [InlineData(true, Successor, 5, false)]
-    [InlineData(true, 3u, 6, false)]
-    [InlineData(false, Successor, 6, false)]
-    [InlineData(false, Successor, 7, true)]
+    [InlineData(false, Successor, 5, false)]
+    [InlineData(false, Successor, 6, true)] // after a rollback that has lost the seal
     [InlineData(false, Owner, 5, true)]
     [InlineData(false, Owner, 4, false)]
-    public void An_owner_hands_over_only_a_sealed_table_and_its_epoch_never_falls(
+    public void The_epoch_of_an_ownership_never_falls_and_rises_with_the_owner(
         bool isSealed, uint owner, int epoch, bool isAllowed)
     {
         TableDefinition table = Table();
