@@ -3,7 +3,7 @@ namespace DynaCluster.Protocol;
 /// <summary>
 /// The features that an earlier version would break. Each node announces the highest level that it supports, and a
 /// feature is available once every node that is not removed has announced its level. The catalog's FeatureGates has
-/// each level's errors and its test of use.
+/// each level's errors and its test of use, because clients load this assembly and it may depend on neither.
 /// </summary>
 public static class FeatureLevels
 {
@@ -57,6 +57,9 @@ public static class FeatureLevels
 
         return true;
     }
+
+    /// <summary>Whether all nodes of another region have reached a level.</summary>
+    public static bool Reaches(this RegionDefinition region, uint level) => region.Level >= level;
 
     /// <summary>The ids of the nodes that keep the cluster from using a level, ascending.</summary>
     public static IEnumerable<ulong> IdsBelow(this IEnumerable<NodeDefinition> nodes, uint level)

@@ -2,6 +2,7 @@ using DynaCluster.Capacity.Metering;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Runs;
 using DynaCluster.Protocol;
+using DynaCluster.Replication.Links;
 using DynaCluster.Routing;
 using DynaCluster.Routing.Items;
 using Microsoft.Extensions.Logging;

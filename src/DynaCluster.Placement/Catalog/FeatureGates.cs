@@ -7,18 +7,18 @@ namespace DynaCluster.Placement.Catalog;
 /// <summary>Rejects a feature while a node is below its level, and such a node once the feature is in use.</summary>
 public static class FeatureGates
 {
-    /// <summary>Ascending. Encryption has its own rules, and a policy document states the level that it needs.
-    /// </summary>
+    /// <summary>In the order in which an older node is checked. Encryption has its own rules, and a policy document
+    /// states the level that it needs.</summary>
     private static readonly Gate[] s_gates =
     [
         new(FeatureLevels.Transactions, _ => ApiErrors.TransactionOfSeveralGroups),
         new(FeatureLevels.Credentials, ApiErrors.NodesCheckNoCredentials, ApiErrors.NodeChecksNoCredentials,
             edit => edit.ReadIdentities().CredentialsRequired),
         new(FeatureLevels.Loads, _ => ApiErrors.NodesKnowNoLoads),
-        new(FeatureLevels.Recovery, _ => ApiErrors.NodesKnowNoBackups, ApiErrors.NodeRecordsNothing,
-            edit => edit.ReadRecovery().ArchiveId != 0),
         new(FeatureLevels.Policies, ApiErrors.NodesEnforceNoPolicies, ApiErrors.NodeEnforcesNoPolicies,
             edit => edit.ReadIdentities().HasPolicies),
+        new(FeatureLevels.Recovery, _ => ApiErrors.NodesKnowNoBackups, ApiErrors.NodeRecordsNothing,
+            edit => edit.ReadRecovery().ArchiveId != 0),
         new(FeatureLevels.Capacity, _ => ApiErrors.NodesKnowNoCapacity),
         new(FeatureLevels.Dax, _ => ApiErrors.NodesKnowNoDax),
         new(FeatureLevels.Kinesis, _ => ApiErrors.NodesLackKinesis, ApiErrors.NodeLacksKinesis,

@@ -52,7 +52,7 @@ public static partial class RegionRules
     /// <summary>An older node would ignore the owner, and accept writes itself (hazard G7).</summary>
     private static ApiError? CheckLevels(CatalogEdit edit, string[] members)
         => edit.ReadNodes().Require(FeatureLevels.Strong) is { } unsupported ? unsupported
-            : edit.ReadRegions().Find(one => members.Contains(one.Name) && one.Level < FeatureLevels.Strong)
+            : edit.ReadRegions().Find(one => members.Contains(one.Name) && !one.Reaches(FeatureLevels.Strong))
                 is { } old
             ? ApiErrors.RegionKnowsNoStrongTables(old.Name)
             : null;

@@ -26,7 +26,7 @@ public static class VectorIndexRules
         bool IsMember(RegionDefinition region) => members.Contains(region.Name)
             || (change.Consistency == StrongTables.Strong && region.IsStretch());
         return nodes.Require(FeatureLevels.Vector)
-            ?? regions.Where(region => IsMember(region) && region.Level < FeatureLevels.Vector)
+            ?? regions.Where(region => IsMember(region) && !region.Reaches(FeatureLevels.Vector))
                 .Select(static region => ApiErrors.RegionKnowsNoVectorIndexes(region.Name)).FirstOrDefault();
     }
 

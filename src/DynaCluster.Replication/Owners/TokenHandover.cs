@@ -17,7 +17,7 @@ internal sealed class TokenHandover(ReplicatorParts parts, TableDefinition table
     /// <summary>False if the successor must look tokens up here, because a node on either side has an earlier version,
     /// or had one when it stored a token.</summary>
     public bool IsPossible { get; private set; } =
-        parts.Catalog.Current.Reaches(FeatureLevels.Claims) && successor.Level >= FeatureLevels.Claims;
+        parts.Catalog.Current.Reaches(FeatureLevels.Claims) && successor.Reaches(FeatureLevels.Claims);
 
     /// <summary>Stores tokens in the groups that would decide their retries.</summary>
     /// <param name="id">The table's id in this cluster.</param>

@@ -172,7 +172,7 @@ internal sealed class TablePromotion(ReplicatorParts parts, RegionLinks links)
         }
         catch (RegionUnreachableException e)
         {
-            bool isOld = link.Health.IsReachable && link.Definition.Level < FeatureLevels.Claims;
+            bool isOld = link.Health.IsReachable && !link.Definition.Reaches(FeatureLevels.Claims);
             return new() { Refusal = isOld ? TooOld : $"is unreachable ({e.Message.TrimEnd('.')})" };
         }
     }

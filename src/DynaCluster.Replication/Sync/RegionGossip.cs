@@ -67,7 +67,7 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
         {
             // An earlier version would maintain a vector index as a GSI (hazard V5).
             if (!news.Definition.VectorIndexes.Any()
-                || catalog.Regions.Any(region => region.Id == link.Id && region.Level >= FeatureLevels.Vector))
+                || catalog.Regions.Any(region => region.Id == link.Id && region.Reaches(FeatureLevels.Vector)))
             {
                 (news.Definition.Global.Ownership is null ? tables : owned).Add(news);
             }
