@@ -41,7 +41,7 @@ public interface IGroupRequest : IMessage
     /// <summary>A client's read or write, which an overloaded node may throttle. Nothing else waits for it.</summary>
     bool IsSheddable => false;
 
-    /// <summary>Whether the request adds data, and so is rejected while a disk of the group is nearly full.</summary>
+    /// <summary>Whether the request adds data, and so is rejected unless a quorum has free disk space.</summary>
     bool NeedsRoom => false;
 
     /// <summary>The value bytes charged to the request memory budget; 0 if the message is always small.</summary>

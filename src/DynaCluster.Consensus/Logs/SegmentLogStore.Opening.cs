@@ -184,7 +184,7 @@ public sealed partial class SegmentLogStore
     }
 
     /// <summary>Restores the groups as they were when the newest segment was started.</summary>
-    /// <returns>The segments that held their entries, each with the offset up to which it is written.</returns>
+    /// <returns>The segments that contained their entries, each with the offset up to which it is written.</returns>
     private List<(long Number, int End)> RestoreFromHeader(SegmentHead head)
     {
         var listed = new List<(long Number, int End)>();

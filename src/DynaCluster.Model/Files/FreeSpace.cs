@@ -18,18 +18,19 @@ public class FreeSpace
 
     public virtual long ReserveBytes => 0;
 
-    /// <summary>At most twice the reserve is free. An archive or buckets on this disk reject new files, and jobs use no
-    /// scratch files. The node's groups stop keeping changes for a lagging archive or Kinesis stream, and for a stream
-    /// retention above 24 hours.</summary>
+    /// <summary>At most twice the reserve is free. An archive or buckets on this disk reject new files, and jobs that
+    /// need scratch files fail. Each group with a voter here stops keeping changes for a lagging archive or Kinesis
+    /// stream, and for a stream retention above 24 hours.</summary>
     public virtual bool IsLow => IsNearlyFull || FreeBytes <= 2 * ReserveBytes;
 
-    /// <summary>Less than the reserve is free. The node declines leadership if another node has space, and a group
-    /// rejects writes that add data unless a quorum has space. Stores are neither verified nor rebuilt, and they are
-    /// flushed and compacted sooner. Reads and deletes continue.</summary>
+    /// <summary>Less than the reserve is free; this lasts until an eighth more is. The node declines leadership if
+    /// another node has space, and receives no new replicas. Unless a quorum has space, a group rejects requests that
+    /// add data, also from other regions, and pauses backfills. Stores are not verified, neither they nor the log get
+    /// new keys, and they are flushed and compacted sooner. Reads and deletes continue.</summary>
     public virtual bool IsNearlyFull => false;
 
-    /// <summary>Less than half of the reserve is free. Leaders send no entries to this node's replicas while all
-    /// other replicas have space.</summary>
+    /// <summary>Less than half of the reserve is free. The leader of a data group sends no entries to this node's
+    /// replica, while at least two other replicas have space and none is leaving.</summary>
     public bool IsCritical => IsNearlyFull && FreeBytes < ReserveBytes / 2;
 
     /// <summary>The free space above the reserve; negative if there is none.</summary>
@@ -38,7 +39,8 @@ public class FreeSpace
     /// <summary>The size of the largest snapshot that the node fetches.</summary>
     public long SnapshotBytesMax => IsNearlyFull ? FreeBytes / 2 : FreeBytes - (ReserveBytes / 2);
 
-    /// <summary>Called when a write has found the disk full, before its store is reopened.</summary>
+    /// <summary>Called when a store has found the disk full, before it is reopened. If the log cannot be written, the
+    /// process ends.</summary>
     public virtual void NoteFull()
     {
     }

@@ -13,7 +13,8 @@ namespace DynaCluster.Node.Cluster;
 
 /// <summary>
 /// Composes a member of a cluster, for the server and for the simulator. The constructor creates each part before its
-/// users, and <see cref="StartAsync"/> is the order in which a node starts. It stops in reverse order.
+/// users, and <see cref="StartAsync"/> is the order in which a node starts. It stops in reverse order. Before
+/// all that, its environment has joined or created the cluster, and opened the log.
 /// </summary>
 internal sealed class ClusterMember : IAsyncDisposable
 {

@@ -47,6 +47,7 @@ internal sealed class FitnessMonitor(MemberContext member, Func<CancellationToke
 
     public bool IsNodeStopping => _isNodeStopping;
 
+    /// <summary>A preference: a node that declines still stands for election if no other voter wins.</summary>
     public bool MayLead => IsFit && !_isNodeStopping && !AwaitsClocks;
 
     /// <summary>The other active nodes and whether each was unreachable, as of the last poll.</summary>
@@ -63,6 +64,9 @@ internal sealed class FitnessMonitor(MemberContext member, Func<CancellationToke
 
     private bool SharesReplicas => Catalog.NodesByReplica.Values.Any(node => node != Self);
 
+    /// <summary>False if the clock is off, the disk is nearly full while another is not, a link has failed, or the node
+    /// is being drained or has just returned. A slow disk is judged for each group, in <see cref="MustStepDown"/>.
+    /// </summary>
     private bool IsFit => !_clock.IsOff && !Disks.GivesWay && !Reach.DeclinesLeadership
         && Catalog.Nodes.GetValueOrDefault(Self)?.DeclinesLeadership(Time.GetUtcNow()) != true;
 

@@ -89,7 +89,7 @@ internal sealed class RewindWrite(RewindRequest request) : GroupWrite<RewindResp
         ItemImages images = new(key, item.Expected.Memory, item.Restored.Memory);
         WriteResponse sizes = new() { SizeBefore = (uint)current.Size, SizeAfter = ItemEffects.SizeOf(images.After) };
 
-        // A limit error is ignored, because the table has held this item before.
+        // A limit error is ignored, because the table has contained this item before.
         _ = ItemEffects.Stage(evaluation, current, images, collectionMetrics: false, sizes);
         return true;
     }
