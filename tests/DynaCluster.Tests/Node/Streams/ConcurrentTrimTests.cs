@@ -1,7 +1,6 @@
 using DynaCluster.Model.Changes;
 using DynaCluster.Protocol;
 using DynaCluster.Simulation.Disks;
-using DynaCluster.Storage.Engines;
 
 namespace DynaCluster.Tests.Node.Streams;
 
