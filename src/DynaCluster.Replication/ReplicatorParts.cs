@@ -2,7 +2,6 @@ using DynaCluster.Capacity.Metering;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Runs;
 using DynaCluster.Protocol;
-using DynaCluster.Replication.Links;
 using DynaCluster.Routing;
 using DynaCluster.Routing.Items;
 using Microsoft.Extensions.Logging;

@@ -2,7 +2,6 @@ using System.Security.Cryptography.X509Certificates;
 using DynaCluster.Model.Time;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Security;
-using DynaCluster.Replication.Links;
 using Grpc.Core;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;

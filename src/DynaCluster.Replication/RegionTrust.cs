@@ -5,7 +5,7 @@ using DynaCluster.Protocol.Channels;
 using DynaCluster.Protocol.Security;
 using Google.Protobuf;
 
-namespace DynaCluster.Replication.Links;
+namespace DynaCluster.Replication;
 
 /// <summary>
 /// Determines which certificates are trusted for which region. This region's own CAs are trusted for every region; CAs
