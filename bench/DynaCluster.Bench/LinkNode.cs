@@ -25,7 +25,8 @@ internal sealed class LinkNode(int bodyBytes, int callers, int seconds)
         await using PeerLinks links = tcp
             ? new PeerLinks(
                 cluster, 1, TimeProvider.System, NullLogger.Instance,
-                (address, token) => SocketPort.ConnectAsync(address, node: 1, token)) { Runs = PeerRuns.None }
+                (address, token) => SocketPort.ConnectAsync(address, node: 1, token))
+            { Runs = PeerRuns.None }
             : new PeerLinks(cluster, 1, TimeProvider.System, NullLogger.Instance) { Runs = PeerRuns.None };
         for (uint group = 0; group < Groups; group++)
         {

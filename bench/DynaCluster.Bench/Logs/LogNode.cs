@@ -41,7 +41,8 @@ internal sealed class LogNode(string folder, int node, int groups, bool tcp)
         _links = tcp
             ? new PeerLinks(
                 s_cluster, (ulong)node, TimeProvider.System, NullLogger.Instance,
-                (address, token) => SocketPort.ConnectAsync(address, (ulong)node, token)) { Runs = PeerRuns.None }
+                (address, token) => SocketPort.ConnectAsync(address, (ulong)node, token))
+            { Runs = PeerRuns.None }
             : new PeerLinks(s_cluster, (ulong)node, TimeProvider.System, NullLogger.Instance) { Runs = PeerRuns.None };
         using SocketPort socketPort = new();
         _running.Add(tcp ? socketPort.ServeAsync(_links, (ulong)node) : Task.CompletedTask);

@@ -97,7 +97,8 @@ public sealed class LinkReconnectTests
         {
             attempts++;
             throw new IOException("nobody there");
-        }) { Runs = PeerRuns.None };
+        })
+        { Runs = PeerRuns.None };
         links.Directory.Set(LinkPair.Far, new NodeAddress("nowhere", 1));
         List<int> pauses = [];
         for (int round = 0; round < 7; round++)

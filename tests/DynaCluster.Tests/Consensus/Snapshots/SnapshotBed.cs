@@ -20,7 +20,8 @@ public sealed class SnapshotBed : IAsyncDisposable
 
     private readonly TemporaryFolder _folder = new();
     private readonly PeerLinks _links = new(
-        GroupLogBed.Identity.Cluster, 1, TimeProvider.System, NullLogger.Instance) { Runs = PeerRuns.None };
+        GroupLogBed.Identity.Cluster, 1, TimeProvider.System, NullLogger.Instance)
+    { Runs = PeerRuns.None };
 
     private NodePort? _port;
 

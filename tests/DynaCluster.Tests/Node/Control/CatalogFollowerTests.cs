@@ -121,7 +121,8 @@ public sealed class CatalogFollowerTests : IAsyncLifetime
 
     private CatalogFollower Follower(ServedMember[] sources, Func<bool> hasOwn) => new(
         new StubEnvironment(_clients.To) { CatalogCopy = new(_folder, NodeKeys.None) }
-            .Member(Catalogs.Node(9), _view, TimeProvider.System) with { Seeds = [.. sources.Select(s => s.Address)] },
+            .Member(Catalogs.Node(9), _view, TimeProvider.System) with
+        { Seeds = [.. sources.Select(s => s.Address)] },
         hasOwn);
 
     /// <summary>It looks before it watches and after each copy: with the second look a copy is dealt with.</summary>

@@ -34,7 +34,8 @@ public sealed class LearnerSourceTests
                 new ManualNode(static (_, voters, state) => new ManualLog { State = state, Members = voters! })
                 {
                     Catalog = catalog,
-                }.Parts(world.Time) with { Supply = supply });
+                }.Parts(world.Time) with
+                { Supply = supply });
             await host.StartAsync(CancellationToken.None);
             await Task.Delay(TimeSpan.FromMinutes(1), world.Time);
             catalog.Advance(Catalogs.Of(2, nodes, Catalogs.Placement(1, (9, 1), (6, 2), (10, 3))));

@@ -84,7 +84,8 @@ public sealed class SnapshotReplacementTests
                 new ManualNode((_, _, state) => supply.OpenLog(state))
                 {
                     Catalog = catalog,
-                }.Parts(world.Time) with { Supply = supply });
+                }.Parts(world.Time) with
+                { Supply = supply });
             supply.Status = () => host.Replicas[0];
             await host.StartAsync(CancellationToken.None);
             await Task.Delay(TimeSpan.FromSeconds(10), world.Time);

@@ -24,7 +24,8 @@ public sealed class UndefinedClusterTests
                 Replicas = [Placement(0), Placement(1)],
             },
             new ManualNode(static (replica, _, state) => new ManualLog { Group = replica.Group, State = state })
-                .Parts(TimeProvider.System) with { Failed = static _ => { } });
+                .Parts(TimeProvider.System) with
+            { Failed = static _ => { } });
         ValueTask<CatalogResponse> changing = host.Partitions.AskAsync(
             RowTable.Create("early"), CancellationToken.None);
         Assert.True(changing.IsCompleted && (await changing).ErrorType == "ServiceUnavailable");

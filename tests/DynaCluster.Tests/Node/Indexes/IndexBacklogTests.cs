@@ -190,7 +190,8 @@ public sealed class IndexBacklogTests
                 {
                     Catalog = catalog,
                     Adjust = cluster => cluster with { Channel = others },
-                }.Parts(world.Time) with { Groups = new GroupSettings { IndexBacklogBytesMax = BacklogBytesMax } });
+                }.Parts(world.Time) with
+                { Groups = new GroupSettings { IndexBacklogBytesMax = BacklogBytesMax } });
         }
 
         public NodeHost Host { get; }
