@@ -71,7 +71,11 @@ public sealed class ClusterNode : INodeEnvironment, IAsyncDisposable
         {
             Run = Runs.Run,
         });
-        _disk = new DiskNode(settings, Identity, _context, logging);
+
+        // Replicas that have failed to stop may still use the log and the native cache.
+        ComponentStack stores = new();
+        components.OnStop(() => Member is { Host.HasClosed: false } ? default : stores.DisposeAsync());
+        _disk = new DiskNode(settings, Identity, _context, logging, stores);
         _meter = new NodeMeter(Space, settings);
         _catalogCopy = new CatalogCopyFile(settings.Folder, settings.Keys);
         Member = new ClusterMember(_context); // after everything that it gets through this environment

@@ -50,17 +50,16 @@ public sealed class DiskNode
     private readonly ReplicaFolders _folders;
     private readonly DiskReplicaSupply _supply;
     private readonly long _occupiedAtStart;
-    private NodeHost? _host;
 
-    /// <summary>Opens the log, or creates it if the data directory is empty. The member's stop closes it.</summary>
+    /// <summary>Opens the log, or creates it if the data directory is empty.</summary>
+    /// <param name="opened">Receives everything that must be closed.</param>
     /// <exception cref="LogStoreException">The log cannot be used; the message says what to do.</exception>
-    internal DiskNode(DiskNodeSettings settings, NodeIdentity identity, MemberContext member, ILoggerFactory logging)
+    internal DiskNode(
+        DiskNodeSettings settings, NodeIdentity identity, MemberContext member, ILoggerFactory logging,
+        ComponentStack opened)
     {
         (_settings, _identity, _member, _logging) = (settings, identity, member, logging);
-        (string folder, TimeProvider time, ComponentStack opened) = (settings.Folder, settings.Time, new());
-
-        // Replicas that have failed to stop may still use the log and the native cache.
-        member.Components.OnStop(() => _host is { HasClosed: false } ? default : opened.DisposeAsync());
+        (string folder, TimeProvider time) = (settings.Folder, settings.Time);
         _occupiedAtStart = DiskSpace.MeasureOccupied(folder);
         _shares = new DiskShares(MeasureSpace().Room);
         _reserve = opened.AddDisposable(new DiskReserve(MeasureSpace, settings.ReserveBytes, CreateBallast(), time));
@@ -139,7 +138,7 @@ public sealed class DiskNode
             Fitness = fitness,
             Events = _logging.CreateLogger("DynaCluster.Consensus"),
         };
-        _host = new NodeHost(HostSettings(), new NodeParts
+        NodeHost host = new(HostSettings(), new NodeParts
         {
             Cluster = cluster,
             Storage = new DiskReplicaStorage(
@@ -161,8 +160,8 @@ public sealed class DiskNode
             LargeReads = LargeReads,
             Flushing = _shares.Flushing,
         });
-        Observe(_host.Metrics); // the host ends these gauges before the stores are closed
-        return _host;
+        Observe(host.Metrics); // the host ends these gauges before the stores are closed
+        return host;
     }
 
     /// <summary>Unflushed data does not count as free space, because the next flush will write it.</summary>

@@ -16,7 +16,7 @@ public sealed class ClusterArchiveTests
         bed.Archive.Files[$"{directory}/file"] = [1];
 
         await Assert.ThrowsAsync<IOException>(
-            () => bed.Node.Serving!.Jobs!.Archive.DiscardAsync(directory, default));
+            () => bed.Node.Serving!.Jobs!.Archive.DiscardAsync(directory, CancellationToken.None));
 
         Assert.Single(bed.FilesWith(directory));
         Assert.Contains("its own timelines", Assert.Single(violations));
@@ -33,7 +33,7 @@ public sealed class ClusterArchiveTests
         await bed.BeginRestoreAsync(backup);
 
         await Assert.ThrowsAsync<IOException>(
-            () => bed.Node.Serving!.Jobs!.Archive.DiscardAsync(backup.Directory, default));
+            () => bed.Node.Serving!.Jobs!.Archive.DiscardAsync(backup.Directory, CancellationToken.None));
 
         Assert.Equal(files, bed.FilesWith(backup.Directory));
         Assert.Contains("while a job uses it", Assert.Single(violations));
