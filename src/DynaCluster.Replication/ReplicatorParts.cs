@@ -1,4 +1,5 @@
 using DynaCluster.Capacity.Metering;
+using DynaCluster.Model;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Runs;
 using DynaCluster.Protocol;
@@ -60,11 +61,5 @@ public sealed record ReplicatorParts
     }
 
     /// <summary>Creates a random number generator for the exclusive use of one async task.</summary>
-    internal Random NewRandom()
-    {
-        lock (Random)
-        {
-            return new Random(Random.Next());
-        }
-    }
+    internal Random NewRandom() => Random.Fork();
 }

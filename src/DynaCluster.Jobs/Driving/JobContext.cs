@@ -77,13 +77,7 @@ public sealed record JobContext
     /// <summary>Whether another node has been unreachable for long enough that its work should be taken over.</summary>
     public bool IsDown(ulong node) => Cluster.IsUnreachable(node, Settings.TakeoverDelay);
 
-    public Random NewRandom()
-    {
-        lock (Random)
-        {
-            return new Random(Random.Next());
-        }
-    }
+    public Random NewRandom() => Random.Fork();
 
     public JobId NewId(JobKind kind) => JobId.Create(kind, Time.GetUtcNow(), NewRandom());
 

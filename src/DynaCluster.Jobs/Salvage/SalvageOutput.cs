@@ -1,5 +1,6 @@
 using DynaCluster.Archive.Formats;
 using DynaCluster.Archive.Stores;
+using DynaCluster.Model;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 
@@ -75,13 +76,7 @@ public abstract class SalvageOutput(IObjectStore store, SalvageSource source, Ti
     protected abstract IEnumerable<string> Directories();
 
     /// <summary>Thread-safe.</summary>
-    protected Random NewRandom()
-    {
-        lock (random)
-        {
-            return new Random(random.Next());
-        }
-    }
+    protected Random NewRandom() => random.Fork();
 
     /// <summary>After a failure or a signal, the parts stop between items. A cancelled write could still create its
     /// file after <see cref="DiscardAsync"/>.</summary>

@@ -17,7 +17,7 @@ internal sealed partial class HostedReplica
     /// <summary>The first pause between two attempts to reopen a replica whose store has failed.</summary>
     private static readonly TimeSpan s_reopenDelayFirst = TimeSpan.FromMilliseconds(500);
 
-    private readonly Backoff _reopening = new(composer.NextRandom(), s_reopenDelayFirst, Limits.ReopenDelayMax);
+    private readonly Backoff _reopening = new(composer.Parts.Random.Fork(), s_reopenDelayFirst, Limits.ReopenDelayMax);
     private (long At, TimeSpan Pause)? _reopened;
     private ReplicaChecks _saved = new();
     private ReplicaDamage _logged;

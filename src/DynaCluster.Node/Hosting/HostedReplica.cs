@@ -1,4 +1,5 @@
 using DynaCluster.Consensus;
+using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Groups;
@@ -21,7 +22,7 @@ internal sealed partial class HostedReplica(ReplicaPlacement placement, ReplicaC
     private static readonly TimeSpan s_fetchDelayFirst = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_fetchDelayMax = TimeSpan.FromSeconds(10);
 
-    private readonly Backoff _backoff = new(composer.NextRandom(), s_fetchDelayFirst, s_fetchDelayMax);
+    private readonly Backoff _backoff = new(composer.Parts.Random.Fork(), s_fetchDelayFirst, s_fetchDelayMax);
     private readonly Outage _fetchOutage = new(composer.Parts.Time);
     private volatile FetchProgress? _fetching;
     private long _freshAt;

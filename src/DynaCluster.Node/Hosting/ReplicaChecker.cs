@@ -17,7 +17,7 @@ internal sealed class ReplicaChecker(ReplicaComposer composer) : BackgroundTask(
     /// <summary>A short-lived server saves no schedule.</summary>
     private static readonly TimeSpan s_schedulingDelay = TimeSpan.FromMinutes(1);
 
-    private readonly Random _random = composer.NextRandom();
+    private readonly Random _random = composer.Parts.Random.Fork();
     private readonly long _startedAt = composer.Parts.Time.GetTimestamp();
 
     private NodeParts Parts => composer.Parts;

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using DynaCluster.Consensus;
+using DynaCluster.Model;
 using DynaCluster.Model.Changes;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
@@ -39,7 +40,6 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
         JournalRecords.Change, KinesisFeeds.Change,
     ];
 
-    private readonly Lock _randomLock = new();
     private readonly SemaphoreSlim _reclaiming = new(1);
     private readonly ConcurrentDictionary<uint, ParsedTable> _parsedTables = new();
     private readonly QuestionLimiter _questions = new();
@@ -146,7 +146,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
             Time = clock,
             Clock = clock,
             AllowsClockReset = () => catalog.Current.Reaches(FeatureLevels.Repair),
-            Random = NextRandom(),
+            Random = parts.Random.Fork(),
             Metrics = Metrics,
             Events = events,
             Failed = Failed,
@@ -183,7 +183,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
             Regions = new GroupReplication(core, parts.Groups.Regions),
             VectorCodes = new VectorCodeCache(core, parts.VectorMemory, parts.Groups.Vectors),
             Memory = parts.Memory,
-            Splitter = new GroupSplitter(core, NextRandom, () => parts.Rebuilder?.Progress?.Group == identity.Group),
+            Splitter = new GroupSplitter(core, parts.Random, () => parts.Rebuilder?.Progress?.Group == identity.Group),
         };
     }
 
@@ -216,7 +216,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
             Map = () => catalog.Current.Map,
             Questions = _questions,
             StorePause = parts.Groups.Streams.KeepingPause,
-            NewRandom = NextRandom,
+            Random = parts.Random,
         });
         return
         [
@@ -227,7 +227,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
             new SplitCleaner(replica.Core, cluster),
             new SpaceReclaimer(replica.Core, parts.FlushScheduler, _reclaiming),
             new DeletionReclaimer(replica.Core, parts, _reclaiming),
-            new KinesisDelivery(replica.Core, new(parts.Groups.Kinesis, settings.Region, catalog, NextRandom)),
+            new KinesisDelivery(replica.Core, new(parts.Groups.Kinesis, settings.Region, catalog, parts.Random)),
             replica.VectorCodes,
             replica.Consumers,
         ];
@@ -305,15 +305,6 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
         token.ThrowIfCancellationRequested();
         Metrics.CheckRead(bytes);
         parts.Storage.PaceCheckAsync(bytes, token).GetAwaiter().GetResult(); // a check has a thread of its own
-    }
-
-    /// <summary>Creates a generator seeded from the node's, so that each component has its own.</summary>
-    public Random NextRandom()
-    {
-        lock (_randomLock)
-        {
-            return new Random(parts.Random.Next());
-        }
     }
 
     /// <summary>

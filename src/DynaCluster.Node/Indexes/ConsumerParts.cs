@@ -21,5 +21,5 @@ internal sealed record ConsumerParts
     /// <summary>How often the progress of the GSIs is stored.</summary>
     public required TimeSpan StorePause { get; init; }
 
-    public required Func<Random> NewRandom { get; init; }
+    public required Random Random { get; init; }
 }

@@ -1,3 +1,4 @@
+using DynaCluster.Model;
 using DynaCluster.Model.Changes;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Sequencing;
@@ -21,7 +22,7 @@ internal sealed class IndexLane(uint table, uint destination, ulong rangeEpoch, 
     private static readonly TimeSpan s_indexBatchDuration = TimeSpan.FromSeconds(5);
 
     private readonly Backoff _backoff = new(
-        parts.NewRandom(), TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(500));
+        parts.Random.Fork(), TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(500));
 
     private volatile LaneProgress? _progress;
 

@@ -73,8 +73,7 @@ internal sealed class KinesisDelivery(GroupCore core, KinesisParts parts) : Back
 }
 
 /// <summary>The node's settings and services that a group's senders use.</summary>
-internal sealed record KinesisParts(
-    KinesisSettings Settings, string Region, CatalogView Catalog, Func<Random> NewRandom)
+internal sealed record KinesisParts(KinesisSettings Settings, string Region, CatalogView Catalog, Random Random)
 {
     /// <summary>The cluster is a copy of a running one, whose streams it must not write to.</summary>
     public bool IsSuspended => Catalog.Current.Recovery.TwinTimeline.Length > 0;

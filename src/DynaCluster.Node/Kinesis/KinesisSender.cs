@@ -23,7 +23,8 @@ internal sealed class KinesisSender(KinesisFeed feed, GroupCore core, KinesisPar
     /// <summary>While disk space is low, changes are discarded after they have waited this long.</summary>
     private static readonly TimeSpan s_lowDiskGrace = TimeSpan.FromSeconds(30);
 
-    private readonly Backoff _backoff = new(parts.NewRandom(), TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(2));
+    private readonly Backoff _backoff =
+        new(parts.Random.Fork(), TimeSpan.FromMilliseconds(50), TimeSpan.FromSeconds(2));
     private readonly Outage _outage = new(core.Time);
     private readonly Dictionary<string, long> _warnedAt = [];
     private KinesisFeed _feed = feed;

@@ -11,7 +11,7 @@ namespace DynaCluster.Node.Splitting;
 
 /// <summary>Serves a replica's split requests. Thread-safe.</summary>
 /// <param name="isRebuilding">Whether the replica's store is being copied with new keys (hazard R48).</param>
-internal sealed class GroupSplitter(GroupCore core, Func<Random> newRandom, Func<bool> isRebuilding)
+internal sealed class GroupSplitter(GroupCore core, Random random, Func<bool> isRebuilding)
 {
     /// <summary>The only obstacle that does not go away by itself. Older versions compare this text.</summary>
     public const string TooManyIndexes = "the group has too many indexes for one log entry; delete unused tables";
@@ -93,7 +93,7 @@ internal sealed class GroupSplitter(GroupCore core, Func<Random> newRandom, Func
         JournalMarker start = new()
         {
             Index = split.Index,
-            Id = (ulong)newRandom().NextInt64(1, long.MaxValue),
+            Id = (ulong)random.Fork().NextInt64(1, long.MaxValue),
             Time = header.CommittedAt,
             Resolved = epoch.ResolvedTime, // not beyond a prepared transaction, which the child may settle (hazard E44)
         };

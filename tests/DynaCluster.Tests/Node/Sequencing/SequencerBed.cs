@@ -204,7 +204,7 @@ internal sealed class SequencerBed : IDisposable
     {
         Retention = new ChangeRetention(State, GroupClock.Of(Time)) { Confirmed = static _ => null },
         Regions = Regions,
-        Splitter = new(Core, static () => new Random(1), static () => false),
+        Splitter = new(Core, new Random(1), static () => false),
         VectorCodes = new(Core, new(0, static _ => { }, Time), new()),
         Memory = new(Limits.RequestMemoryBytesMin, Time),
     };

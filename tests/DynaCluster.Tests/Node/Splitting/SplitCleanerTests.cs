@@ -25,7 +25,7 @@ public sealed class SplitCleanerTests
             GroupSplit split = new() { Parent = 1, Child = 2, RangeEpoch = bed.State.Meta.RangeEpoch, Hash = Cut };
             split.HighHash = ulong.MaxValue;
             split.Founders.Add(new SplitFounder { ParentReplica = 1, Replica = 2 });
-            GroupSplitter splitter = new(bed.Core, static () => new Random(1), static () => false);
+            GroupSplitter splitter = new(bed.Core, new Random(1), static () => false);
             Assert.NotNull((await splitter.AnswerAsync(split)).Split);
 
             await using SplitCleaner cleaner = new(bed.Core, new ScriptedGroups());
