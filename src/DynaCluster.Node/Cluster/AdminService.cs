@@ -188,17 +188,15 @@ internal sealed class AdminService(AdminServiceParts parts) : Protocol.Admin.Adm
 }
 
 /// <summary>Dependencies of <see cref="AdminService"/>.</summary>
-/// <param name="View">The node's copy of the catalog.</param>
-/// <param name="Cluster">Channel to the catalog's leader.</param>
+/// <param name="RequiresCredentials">The node was started with authentication on.</param>
 internal sealed record AdminServiceParts(
-    NodeIdentity Identity, CatalogView View, ClusterClients Clients, IPartitionChannel Cluster, TimeProvider Time)
+    ClusterNode Node, ClusterClients Clients, TimeProvider Time, ILogger Events, bool RequiresCredentials)
 {
-    /// <summary>The node was started with authentication on.</summary>
-    public required bool RequiresCredentials { get; init; }
+    public NodeIdentity Identity => Node.Identity;
 
-    public required ClusterNode Node { get; init; }
+    public CatalogView View => Node.Host.Catalog;
 
-    public required ILogger Events { get; init; }
+    public IPartitionChannel Cluster => Node.Partitions;
 
     /// <summary>Operators often act just after a node has died, so this waits a few seconds for an election.</summary>
     public async Task<CatalogResponse> ChangeCatalogAsync(CatalogRequest change, CancellationToken token)

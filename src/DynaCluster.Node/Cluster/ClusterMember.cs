@@ -88,7 +88,7 @@ internal sealed class ClusterMember : IAsyncDisposable
         tasks.Start(Fitness);
 
         // 4. The replicas start. If none of them delivers the catalog, the follower fetches it.
-        await Host.StartAsync(() => tasks.Start(follower), token);
+        await Host.StartAsync(token, awaitsCatalog: () => tasks.Start(follower));
 
         // 5. The node announces itself, and waits for the catalog that has recorded that.
         NodeAnnouncer announcer = tasks.Add(

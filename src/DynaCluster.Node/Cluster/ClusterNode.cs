@@ -156,12 +156,8 @@ public sealed class ClusterNode : INodeEnvironment, IAsyncDisposable
 
     IEnumerable<ulong> INodeEnvironment.LostLinks => _links.Lost;
 
-    private AdminServiceParts AdminParts => new(Identity, _context.Catalog, _clients, Partitions, _settings.Time)
-    {
-        Node = this,
-        Events = _context.Events,
-        RequiresCredentials = _settings.RequiresCredentials,
-    };
+    private AdminServiceParts AdminParts
+        => new(this, _clients, _settings.Time, _context.Events, _settings.RequiresCredentials);
 
     /// <summary>Determines the node's cluster, which may require waiting for other nodes, and opens the data directory.
     /// Nothing runs until <see cref="StartAsync"/>.</summary>

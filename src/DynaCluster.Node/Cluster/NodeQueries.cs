@@ -1,3 +1,4 @@
+using DynaCluster.Node.Control;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using Grpc.Core;

@@ -121,27 +121,15 @@ internal sealed class PlacementDriver(
         }
     }
 
+    /// <summary>An unreachable node has no status, so its replicas stay where they are.</summary>
     private async Task<NodeStatus[]> CollectStatusesAsync(CatalogSnapshot catalog)
     {
+        StatusQueries others = new(member.Cluster, catalog, member.Environment.Peer);
         NodeStatus?[] statuses = await Task.WhenAll(catalog.Nodes.Values
             .Where(node => node is { State: NodeState.Active, Storage: true })
-            .Select(FindStatusAsync));
+            .Select(async node
+                => node.Id == member.Self.Id ? ownStatus() : (await others.StatusAsync(node.Id, Stopping)).Status));
         return [.. statuses.OfType<NodeStatus>()];
-    }
-
-    private async Task<NodeStatus?> FindStatusAsync(NodeDefinition node)
-    {
-        try
-        {
-            NodeStatus status = node.Id == member.Self.Id
-                ? ownStatus()
-                : await member.Environment.Peer(node.NodeAddress).StatusAsync(member.Cluster, Stopping);
-            return status.Node == node.Id ? status : null;
-        }
-        catch (IOException)
-        {
-            return null; // the node is unreachable, so its replicas stay where they are
-        }
     }
 
     /// <summary>Removes a group's leaving replicas from the catalog once exactly the desired replicas vote. The leader

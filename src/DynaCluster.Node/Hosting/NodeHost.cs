@@ -115,9 +115,6 @@ public sealed class NodeHost : IAsyncDisposable
     /// <summary>Whether all replicas have stopped and their states are closed.</summary>
     public bool HasClosed { get; private set; }
 
-    /// <inheritdoc cref="StartAsync(Action, CancellationToken)" path="/summary"/>
-    public Task StartAsync(CancellationToken token) => StartAsync(static () => { }, token);
-
     /// <summary>
     /// Starts the node. Completes when it serves every group of which it is the only voter and, if it has a catalog
     /// replica, when the cluster is defined. Cancellation ends the wait, and the caller must then dispose the node.
@@ -125,7 +122,7 @@ public sealed class NodeHost : IAsyncDisposable
     /// <param name="awaitsCatalog">Called before the wait for the catalog. A replica that was removed from its group
     /// while the node was down never receives the catalog, so the caller must start to fetch it from another node.
     /// </param>
-    public async Task StartAsync(Action awaitsCatalog, CancellationToken token)
+    public async Task StartAsync(CancellationToken token, Action? awaitsCatalog = null)
     {
         _composer.Flusher.Start();
         ImmutableSortedDictionary<uint, HostedReplica> initial = _hosted;
@@ -143,7 +140,7 @@ public sealed class NodeHost : IAsyncDisposable
         await Task.WhenAll(initial.Values.Select(static hosted => hosted.Open)
             .Where(static replica => replica is { IsAlone: true })
             .Select(replica => replica!.Sequencer.WaitUntilServingAsync(token)));
-        awaitsCatalog();
+        awaitsCatalog?.Invoke();
         if (initial.ContainsKey(CatalogAuthority.Group))
         {
             await DefineClusterAsync(token);

@@ -1,8 +1,7 @@
-using DynaCluster.Node.Control;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 
-namespace DynaCluster.Node.Cluster;
+namespace DynaCluster.Node.Control;
 
 /// <summary>Requests the statuses of the nodes that one catalog lists.</summary>
 /// <param name="Peer">Returns the node at an address.</param>
