@@ -86,7 +86,8 @@ internal sealed class LogNode(string folder, int node, int groups, bool tcp)
             ReplicaIdentity own = new(s_cluster, group, ReplicaOf(group, node));
             string place = Path.Combine(folder, group.ToString(CultureInfo.InvariantCulture));
             GroupIdentity owner = new(s_cluster.ToString("N"), group, own.Replica);
-            PartitionState state = new(group, RocksEngine.Open(resources, place, owner), TimeProvider.System);
+            PartitionState state = new(group, RocksEngine.Open(resources, place, owner), TimeProvider.System,
+                faults: null);
             flusher.Add(state);
             LogPartition partition = new(raft, state, own, voters, place);
             _partitions.Add(partition);

@@ -21,7 +21,7 @@ public sealed record ChildReplica(ReplicaIdentity Identity, LogStart Start, Part
     /// <summary>Turns the copy into the child's state, makes it durable, and closes it.</summary>
     public void Initialize(IStorageEngine copy, TimeProvider time)
     {
-        using PartitionState state = new(Identity.Group, copy, time);
+        using PartitionState state = new(Identity.Group, copy, time, faults: null);
         state.Apply([Entry], stackalloc ApplyVerdict[1]);
         Invariant.That(state.Meta.OriginIndex == Entry.Index);
         state.Flush();

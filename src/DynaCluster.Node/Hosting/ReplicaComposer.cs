@@ -65,13 +65,12 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
     public GroupReplica Compose(ReplicaIdentity identity, Membership? founding, ReplicaCondition condition)
     {
         IStorageEngine engine = parts.Storage.OpenEngine(identity, condition.IsDamaged);
-        engine.Failing = failure => condition.NoteFailure(failure.Fault, failure.Message);
+        StateFaults faults = new(
+            failure => condition.NoteFailure(failure.Fault, failure.Message),
+            failure => Fail(identity, condition, failure));
         try
         {
-            PartitionState state = new(identity.Group, engine, parts.Time)
-            {
-                Stopped = failure => Fail(identity, condition, failure),
-            };
+            PartitionState state = new(identity.Group, engine, parts.Time, faults);
             GroupReplica replica = Compose(identity, founding, condition, state);
             Flusher.Add(state);
             return replica;

@@ -247,7 +247,7 @@ public sealed class ReplicaFolders(string root, NodeLog log, RocksResources reso
         RocksEngine.Adopt(folder, owner);
         using RocksEngine engine = RocksEngine.Open(resources, folder, owner, compacts: false);
         engine.VerifyAtOnce();
-        using var state = new PartitionState(owner.Group, engine, time);
+        using var state = new PartitionState(owner.Group, engine, time, faults: null);
         Invariant.That(state.AppliedIndex > 0);
         return new LogPosition(state.AppliedIndex, state.AppliedTerm);
     }

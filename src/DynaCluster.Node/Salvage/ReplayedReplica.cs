@@ -31,7 +31,7 @@ internal sealed class ReplayedReplica : IDisposable
         Engine = RocksEngine.Open(resources, scratch, owner, compacts: false);
         try
         {
-            State = new PartitionState(origin.Group, Engine, time);
+            State = new PartitionState(origin.Group, Engine, time, faults: null);
         }
         catch
         {

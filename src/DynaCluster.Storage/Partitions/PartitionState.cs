@@ -23,6 +23,7 @@ public sealed partial class PartitionState : IDisposable
     private readonly Lock _flushLock = new();
     private readonly Dictionary<uint, ChangeTail> _changed = [];
     private readonly ConcurrentDictionary<uint, ChangeTail> _tails = new();
+    private readonly StateFaults? _faults;
     private volatile GroupMeta _meta;
     private volatile GroupTables _tables;
     private volatile bool _flushRequested;
@@ -30,10 +31,11 @@ public sealed partial class PartitionState : IDisposable
     private long _unflushedSince;
     private bool _disposed;
 
+    /// <param name="faults">Null for a state that is opened briefly, and whose user handles its exceptions.</param>
     /// <exception cref="NewerStateException">A newer version wrote the state.</exception>
-    public PartitionState(uint group, IStorageEngine engine, TimeProvider time)
+    public PartitionState(uint group, IStorageEngine engine, TimeProvider time, StateFaults? faults)
     {
-        Group = group;
+        (Group, _faults, engine.Failing) = (group, faults, faults?.Failing ?? engine.Failing);
         _engine = engine;
         _time = time;
         _batch = engine.CreateBatch();
@@ -147,10 +149,6 @@ public sealed partial class PartitionState : IDisposable
 
     public bool IsDropped(uint table) => _tables.Dropped.Contains(table);
 
-    /// <summary>Called when applying or flushing has failed for damage or a full disk. The state then accepts no more
-    /// entries, and its owner must reopen or replace it.</summary>
-    public Action<StoreException>? Stopped { get; set; }
-
     /// <summary>Whether applying or flushing has failed.</summary>
     public bool HasStopped { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
@@ -234,7 +232,7 @@ public sealed partial class PartitionState : IDisposable
     private void Stop(StoreException failure)
     {
         HasStopped = true;
-        Stopped?.Invoke(failure);
+        _faults?.Stopped(failure);
     }
 
     private static GroupTables LoadTables(IStorageEngine engine)

@@ -219,7 +219,8 @@ public sealed class ConversionTests : IDisposable
         NodeKeys keys = new(_site.Data, new MasterKeys([Convert.FromHexString(File.ReadAllText(_site.At("a")))]));
         using (RocksResources encrypted = new(1 << 23, 1 << 23, keys), plain = new(1 << 23, 1 << 23))
         {
-            using PartitionState state = new(group, RocksEngine.Open(encrypted, store, identity), TimeProvider.System);
+            using PartitionState state = new(group, RocksEngine.Open(encrypted, store, identity), TimeProvider.System,
+                faults: null);
             using RocksEngine copy = RocksEngine.Open(plain, _site.At("copy"), identity);
             using StateSnapshot moment = await state.TakeSnapshotAsync(0, CancellationToken.None);
             moment.CopyTo(copy, static _ => { });

@@ -29,7 +29,7 @@ internal static class ExpiryCheck
             .Select(Convert.ToHexString)];
         if (!there.IsSubsetOf(asked))
         {
-            using PartitionState state = new(0, engine.Copy(), TimeProvider.System);
+            using PartitionState state = new(0, engine.Copy(), TimeProvider.System, faults: null);
             there.RemoveWhere(key => SplitCleaner.FindPosition(state) is not null
                 && !state.Meta.Owns(ExpiryKeys.ItemOf(Convert.FromHexString(key)))); // left over from a split
         }

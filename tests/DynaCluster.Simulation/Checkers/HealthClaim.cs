@@ -142,7 +142,7 @@ internal sealed class HealthClaim(SimulatedCluster cluster)
     {
         foreach (uint group in cluster.Groups)
         {
-            using PartitionState state = new(group, cluster.Copy(group)!.State, Time); // all nodes serve
+            using PartitionState state = new(group, cluster.Copy(group)!.State, Time, faults: null); // all nodes serve
             if (state.Meta.HighestCommittedAt > HybridTime.Of(Time.GetUtcNow() + s_reaction))
             {
                 Found($"the clock of group {group} is at {HybridTime.Milliseconds(state.Meta.HighestCommittedAt)} ms");

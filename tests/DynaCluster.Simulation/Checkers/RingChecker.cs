@@ -23,7 +23,7 @@ public sealed class RingChecker(int foundingGroups, Action<string> found)
     /// <summary>The records that a split divides by hash.</summary>
     public static List<string> RecordsOf(uint group, MemoryEngine engine)
     {
-        using PartitionState state = new(group, engine.Copy(), TimeProvider.System);
+        using PartitionState state = new(group, engine.Copy(), TimeProvider.System, faults: null);
         List<string> records = [];
         foreach (KeyPrefix prefix in KeyPrefix.FindAll(state).Where(one => one.Kind.OnSplit() == SplitRule.ByHash))
         {
@@ -60,7 +60,7 @@ public sealed class RingChecker(int foundingGroups, Action<string> found)
     /// <summary>A group that has split holds no key of another group.</summary>
     public void CheckOwnership(uint group, MemoryEngine engine)
     {
-        using PartitionState state = new(group, engine.Copy(), TimeProvider.System);
+        using PartitionState state = new(group, engine.Copy(), TimeProvider.System, faults: null);
         (ulong low, ulong high) = state.Meta.Hashes;
         if (state.Meta.HasSplit && KeyPrefix.FindAll(state).Find(one => one.HasKeyOutside(state, low, high)) is { } bad)
         {

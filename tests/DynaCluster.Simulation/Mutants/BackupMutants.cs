@@ -49,7 +49,7 @@ public static class BackupMutants
                     return null;
                 }
 
-                using PartitionState state = new(page.Group, life.Engines[page.Group].Copy(), jobs.Time);
+                using PartitionState state = new(page.Group, life.Engines[page.Group].Copy(), jobs.Time, faults: null);
                 return ItemPageRead.Read(state, page);
             },
             static _ => { }));

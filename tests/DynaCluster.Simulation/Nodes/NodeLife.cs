@@ -85,7 +85,7 @@ public sealed class NodeLife(SimulatedProcess process, int node)
         }
 
         MemoryEngine engine = Engines[group].Copy();
-        using PartitionState state = new(group, engine, process.Time);
+        using PartitionState state = new(group, engine, process.Time, faults: null);
         return state.AppliedIndex > 0 ? (new LogPosition(state.AppliedIndex, state.AppliedTerm), engine) : null;
     }
 

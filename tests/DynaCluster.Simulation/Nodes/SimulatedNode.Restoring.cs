@@ -29,7 +29,7 @@ public sealed partial class SimulatedNode
             return null;
         }
 
-        using PartitionState state = new(group, engine, _world.Time);
+        using PartitionState state = new(group, engine, _world.Time, faults: null);
         Membership? members = state.Membership is { } stored
             ? Membership.Decode(stored.Payload.Span)
             : _cluster.Founding(group);

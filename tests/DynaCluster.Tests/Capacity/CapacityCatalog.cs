@@ -20,7 +20,7 @@ internal sealed class CapacityCatalog
     {
         (_time, _random, Region) = (time, new Random((int)(RegionId.Of(region) >> 1)), region);
         Engine = NewEngine();
-        State = new PartitionState(0, Engine, time);
+        State = new PartitionState(0, Engine, time, faults: null);
         _snapshots = new CatalogSnapshots(State);
         ClusterDefinition cluster = ClusterDefinitions.Create(Guid.Empty, region, "000000000000", 1, Now);
         cluster.Throughput = mode;

@@ -40,7 +40,7 @@ public sealed class DeletionReclaimerTests
         }
 
         engine = Open();
-        using PartitionState state = new(1, engine, TimeProvider.System);
+        using PartitionState state = new(1, engine, TimeProvider.System, faults: null);
         bool isDue = false;
         state.ReclaimDue = () => isDue = true;
         Assert.InRange(engine.FileBytes(family), Records * RecordBytes, long.MaxValue);

@@ -283,7 +283,7 @@ public sealed class ReplicaFoldersTests : IAsyncLifetime
             folders.Sweep(Group);
             PartitionState state = new(
                 Group, RocksEngine.Open(_resources, folders.Current(Group), ReplicaFolders.OwnerOf(identity)),
-                TimeProvider.System);
+                TimeProvider.System, faults: null);
             GroupState applied = new(state, new EntriesInFlight(), static () => { }) { Runs = null, Condition = null };
             GroupLog log = await GroupLog.OpenAsync(node, identity, new Membership(s_leader.Replica), applied);
             return new OpenReplica(store, thread, state, log);

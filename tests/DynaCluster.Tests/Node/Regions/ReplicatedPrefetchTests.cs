@@ -20,7 +20,7 @@ public sealed class ReplicatedPrefetchTests : IDisposable
 
     public ReplicatedPrefetchTests()
     {
-        _state = new PartitionState(1, _engine, TimeProvider.System);
+        _state = new PartitionState(1, _engine, TimeProvider.System, faults: null);
         TableDefinition table = SequencerBed.Table();
         byte[] key = NodeItems.StorageKey(table, NodeItems.Key("a"));
         ForeignVersion version = new(key, default, ByteString.Empty);

@@ -43,7 +43,7 @@ internal sealed class SequencerBed : IDisposable
         _world = world;
         Time = time;
         Definition = table;
-        State = new PartitionState(1, Engine, time);
+        State = new PartitionState(1, Engine, time, faults: null);
         Log.State = new GroupState(State, InFlight, static () => { }) { Runs = null, Condition = null };
         Schemas = new GroupSchemas(State);
         Sequencer = new GroupSequencer(new SequencerParts

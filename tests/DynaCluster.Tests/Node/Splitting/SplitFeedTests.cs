@@ -63,7 +63,7 @@ public sealed class SplitFeedTests
     private static async Task<(string Streams, int Checkpoints)> FeedsAsync(SplitBed bed, uint group)
     {
         await bed.AskAsync(new JournalRequest { Group = group }); // the group has a leader that has applied everything
-        using PartitionState state = new(group, bed.Cluster.Copy(group)!.State, bed.Cluster.World.Time);
+        using PartitionState state = new(group, bed.Cluster.Copy(group)!.State, bed.Cluster.World.Time, faults: null);
         return (
             string.Join(' ', KinesisFeeds.All(state).Select(static feed => feed.StreamArn)),
             MetaRecords.All(state, RecordKind.KinesisCheckpoint, KinesisCheckpoint.Parser).Count);

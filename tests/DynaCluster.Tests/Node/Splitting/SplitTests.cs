@@ -96,7 +96,7 @@ public sealed class SplitTests
     [Fact]
     public void HazardE09_A_split_that_gets_another_index_is_skipped()
     {
-        using PartitionState state = new(1, new MemoryEngine(), TimeProvider.System);
+        using PartitionState state = new(1, new MemoryEngine(), TimeProvider.System, faults: null);
         using EntryWriter writer = new();
         writer.BeginSplit(SplitTail.Encode(index: 2, (2, 0, 9), [1], []));
         byte[] split = writer.Finish(default);

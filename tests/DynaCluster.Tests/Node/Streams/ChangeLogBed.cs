@@ -25,7 +25,7 @@ internal sealed class ChangeLogBed : IDisposable
     /// <param name="engine">Null: in memory.</param>
     public ChangeLogBed(IStorageEngine? engine = null)
     {
-        State = new PartitionState(1, engine ?? new MemoryEngine(), Time);
+        State = new PartitionState(1, engine ?? new MemoryEngine(), Time, faults: null);
         Retention = new ChangeRetention(State, GroupClock.Of(Time)) { Confirmed = _ => ConfirmedByIndexes };
         _writer.BeginBarrier();
         Append();

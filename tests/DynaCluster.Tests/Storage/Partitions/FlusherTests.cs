@@ -27,8 +27,8 @@ public sealed class FlusherTests : IAsyncDisposable
     public FlusherTests()
     {
         _flusher = new Flusher(s_limits, _space, _time, TaskScheduler.Default, _ => { });
-        _first = new PartitionState(1, new MemoryEngine(), _time);
-        _second = new PartitionState(2, new MemoryEngine(), _time);
+        _first = new PartitionState(1, new MemoryEngine(), _time, faults: null);
+        _second = new PartitionState(2, new MemoryEngine(), _time, faults: null);
         _flusher.Add(_first);
         _flusher.Add(_second);
     }
@@ -87,7 +87,7 @@ public sealed class FlusherTests : IAsyncDisposable
     {
         InlineScheduler scheduler = new();
         await using Flusher flusher = new(s_limits, _space, _time, scheduler, _ => { });
-        using PartitionState state = new(3, new MemoryEngine(), _time);
+        using PartitionState state = new(3, new MemoryEngine(), _time, faults: null);
         flusher.Add(state);
         Write(state, 1);
         state.RequestFlush();
@@ -100,7 +100,7 @@ public sealed class FlusherTests : IAsyncDisposable
     {
         Exception? told = null;
         Flusher flusher = new(s_limits, _space, _time, new InlineScheduler(), failure => told = failure);
-        using PartitionState state = new(3, new FailingEngine(), _time);
+        using PartitionState state = new(3, new FailingEngine(), _time, faults: null);
         flusher.Add(state);
         Write(state, 1);
         state.RequestFlush();

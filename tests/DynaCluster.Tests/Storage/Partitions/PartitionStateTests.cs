@@ -15,7 +15,7 @@ public sealed class PartitionStateTests : IDisposable
     private MemoryEngine _engine = new();
     private PartitionState _state;
 
-    public PartitionStateTests() => _state = new PartitionState(1, _engine, TimeProvider.System);
+    public PartitionStateTests() => _state = new PartitionState(1, _engine, TimeProvider.System, faults: null);
 
     [Fact]
     public void A_barrier_sets_epoch_and_predecessor_to_its_index()
@@ -169,7 +169,7 @@ public sealed class PartitionStateTests : IDisposable
         Apply(log[3..]);
         GroupMeta before = _state.Meta;
         _engine = _engine.Crash();
-        _state = new PartitionState(1, _engine, TimeProvider.System);
+        _state = new PartitionState(1, _engine, TimeProvider.System, faults: null);
         Assert.Equal(3, _state.AppliedIndex);
         Apply(log[3..]);
         Assert.Equal(before, _state.Meta);

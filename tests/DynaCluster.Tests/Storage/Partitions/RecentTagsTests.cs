@@ -15,7 +15,7 @@ public sealed class RecentTagsTests : IDisposable
     private static readonly byte[] s_globalEntry = [.. KeyCodec.HashEdge(GlobalIndexSchema.FirstId, 78), 1, 0, 1];
 
     private readonly EntryWriter _writer = new();
-    private readonly PartitionState _state = new(1, new MemoryEngine(), TimeProvider.System);
+    private readonly PartitionState _state = new(1, new MemoryEngine(), TimeProvider.System, faults: null);
 
     public RecentTagsTests()
     {

@@ -34,7 +34,7 @@ public sealed class RecordKindTests
     [MemberData(nameof(Kinds))]
     public void Dropping_a_table_and_its_index_deletes_what_goes_with_them(RecordKind kind)
     {
-        using var state = new PartitionState(1, new MemoryEngine(), TimeProvider.System);
+        using var state = new PartitionState(1, new MemoryEngine(), TimeProvider.System, faults: null);
         using var writer = new EntryWriter();
         writer.BeginBarrier();
         byte[] barrier = writer.Finish(default);
