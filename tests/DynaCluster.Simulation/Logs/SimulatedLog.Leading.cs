@@ -97,7 +97,7 @@ public sealed partial class SimulatedLog
         (LogPosition committed, long echo) = Log.CommittedFor(voter);
         BeatAsked beat = new(Log.Term, committed, Log.Start, echo)
         {
-            Disconnected = HidesConnection ? Task.CompletedTask : Network.Process.Ended,
+            Disconnected = ResetsConnection ? Task.CompletedTask : Network.Process.Ended,
         };
         if (await Network.CallAsync(_identity, voter, beat, CancellationToken.None) is BeatAnswered answer)
         {

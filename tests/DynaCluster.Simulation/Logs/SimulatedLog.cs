@@ -71,8 +71,8 @@ public sealed partial class SimulatedLog : IReplicatedLog, IElectionEngine
 
     public ILeaderFitness Fitness { get; init; } = new ScriptedFitness();
 
-    /// <summary>A mutant: followers take the leader's connection for closed, and so never wait for it.</summary>
-    public bool HidesConnection { get; init; }
+    /// <summary>Followers find this leader's connection closed when they miss it, and so never wait for it.</summary>
+    public bool ResetsConnection { get; init; }
 
     public IReadOnlyList<ulong> ForgetfulVoters => _log?.ForgetfulVoters ?? [];
 

@@ -7,7 +7,7 @@ namespace DynaCluster.Simulation.Mutants;
 /// <summary>Each one removes a rule of <see cref="ElectionRules"/>, by hiding the input on which it acts.</summary>
 public static class ElectionMutants
 {
-    public static NodeForms ElectsDuringPause(NodeForms forms) => forms with { HidesConnections = true };
+    public static NodeForms ElectsDuringPause(NodeForms forms) => forms with { ResetsConnections = true };
 
     public static NodeForms NeverDeclines(NodeForms forms)
         => forms with { ShownFitness = static real => new Hidden(real, hidesDeclining: true) };

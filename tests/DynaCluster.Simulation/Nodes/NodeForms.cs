@@ -159,8 +159,9 @@ public sealed record NodeForms
     /// <summary>Items that are to be read at one moment are read one after the other.</summary>
     public bool ReadsApart { get; init; }
 
-    /// <summary>Followers do not wait for a leader that may only be paused.</summary>
-    public bool HidesConnections { get; init; }
+    /// <summary>Whether a follower's connection to a leader that it no longer hears is reset, as a firewall or a proxy
+    /// may do. The follower then does not wait for a paused leader. Null to let the seed choose.</summary>
+    public bool? ResetsConnections { get; init; }
 
     /// <summary>What the logs are told about their node's fitness to lead.</summary>
     public Func<ILeaderFitness, ILeaderFitness> ShownFitness { get; init; } = static fitness => fitness;

@@ -42,6 +42,7 @@ public sealed class SimulatedCluster
             EntryBytesMax = forms.HasLargeTransactions ? LargeTransactions.FrameBytes : Limits.LogEntryBytesMax,
         };
         QuorumPatience = forms.QuorumPatience ?? TimeSpan.FromMilliseconds(world.Random.Next(200, 3000));
+        ResetsConnections = forms.ResetsConnections ?? world.Random.Next(2) == 0;
         Pace = forms.Paces[world.Random.Next(forms.Paces.Count)];
         int spares = forms.HasCopies ? forms.Nodes : forms is { Elastic: not null, Nodes: > 1 } ? 1 : 0;
         Nodes = [.. Enumerable.Range(0, forms.Nodes + spares).Select(number => new SimulatedNode(this, number))];
@@ -117,6 +118,10 @@ public sealed class SimulatedCluster
     /// <summary>How long a leader that reaches nobody takes itself for one: in some runs long enough that another one
     /// leads meanwhile.</summary>
     public TimeSpan QuorumPatience { get; }
+
+    /// <summary>With resets, a leader that is cut off is replaced soonest, so that only its lease guards its reads.
+    /// </summary>
+    public bool ResetsConnections { get; }
 
     /// <summary>How many times longer writers think than those who only ask.</summary>
     public int Pace { get; }

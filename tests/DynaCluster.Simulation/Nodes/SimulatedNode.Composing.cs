@@ -155,7 +155,7 @@ public sealed partial class SimulatedNode
             Founding = founding ?? new Membership(),
             Snapshots = setup.Snapshots,
             Fitness = _cluster.Forms.ShownFitness(setup.Fitness),
-            HidesConnection = _cluster.Forms.HidesConnections,
+            ResetsConnection = _cluster.ResetsConnections,
             Links = setup.Links,
             Watch = _cluster.Watch,
             Behind = (replica, start) => _cluster.ReportBehind(group, replica, start),

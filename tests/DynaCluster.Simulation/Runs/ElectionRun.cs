@@ -31,6 +31,7 @@ public sealed class ElectionRun
         _report = new RunReport { Seed = seed };
         _timing = new RaftTiming(forms.Timing).Rules;
         forms = forms with { DataGroups = 1, QuorumPatience = _timing.TwoRounds, GrowsOneOf = int.MaxValue };
+        forms = forms with { ResetsConnections = forms.ResetsConnections ?? false };
         _cluster = new SimulatedCluster(_world, forms, _report.Find);
     }
 
