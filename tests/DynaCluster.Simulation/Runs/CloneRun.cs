@@ -1,3 +1,4 @@
+using DynaCluster.Model;
 using DynaCluster.Node.Runs;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
@@ -29,6 +30,11 @@ public sealed class CloneRun
     private StartedCopy[] _recorded = [];
     private bool _hasUnrecordedLoss;
     private bool _mayDiverge;
+
+    /// <summary>Copies have lost something, but only absent nodes have recorded that, and none has reported it yet.
+    /// </summary>
+    private bool _isLossUnknown;
+
     private bool _isOver;
 
     private CloneRun(int seed, NodeForms forms, int regions)
@@ -54,6 +60,11 @@ public sealed class CloneRun
         {
             run._world.Run(() => Task.WhenAny(run.RunAsync(), run._report.FirstFinding.Task).Unwrap());
         }
+        catch (InvariantBrokenException fault) when (run._isLossUnknown
+            && fault.Message.EndsWith("differs from the committed entry", StringComparison.Ordinal))
+        {
+            // Older copies have elected a leader, and a newer one stops rather than give up its committed entries.
+        }
         catch (Exception fault)
         {
             run.Find(Checker.None, string.Join(Environment.NewLine, fault, run._cluster));
@@ -76,6 +87,7 @@ public sealed class CloneRun
     private void NoteDoubt(SimulatedNode node, string text)
     {
         _reported.Add(node);
+        _isLossUnknown = false;
         if (!_nemesis.Copies.Exists(copy => copy.Machine == node && !copy.IsVouchedFor)
             && !(_mayDiverge && text.StartsWith(nameof(DoubtKind.Conflict), StringComparison.Ordinal)))
         {
@@ -158,9 +170,18 @@ public sealed class CloneRun
     /// of something that the copy lacks.</summary>
     private void FindRecordedLosses()
     {
-        _recorded = [.. _nemesis.Copies.Where(copy => _cluster.Nodes
+        static bool IsRecorded(StartedCopy copy, IEnumerable<SimulatedNode> nodes) => nodes
             .Where(node => node != copy.Machine && !node.IsGone)
-            .SelectMany(static node => node.Disk.Moment.Past()).Any(moment => moment.Seen.Any(copy.Lost.Contains)))];
+            .SelectMany(static node => node.Disk.Moment.Past()).Any(moment => moment.Seen.Any(copy.Lost.Contains));
+        _recorded = [.. _nemesis.Copies.Where(copy => IsRecorded(copy, _cluster.Nodes))];
+        _isLossUnknown = _nemesis.Copies.Count > 1 && Array.Exists(_recorded, static copy => !copy.IsClone)
+            && !Array.Exists(_recorded, copy => IsRecorded(copy, _cluster.Nodes.Except(_nemesis.Absent)));
+        foreach (StartedCopy copy in _recorded)
+        {
+            int[] peers = [.. _cluster.Nodes.Where(node => IsRecorded(copy, [node])).Select(node => node.Number)];
+            _world.Trace.Add($"the loss of machine {copy.Machine.Number} is recorded by {string.Join(", ", peers)}");
+        }
+
         _report.HasRecordedLoss = Array.Exists(_recorded, static copy => !copy.IsClone);
         _hasUnrecordedLoss = _nemesis.Copies.Except(_recorded).Any(static copy => !copy.IsClone && !copy.IsCurrent);
         _mayDiverge = _hasUnrecordedLoss

@@ -17,6 +17,9 @@ internal sealed class CopyNemesis(SimulatedCluster cluster)
     /// <summary>Whether every other node was up and reachable throughout.</summary>
     public bool IsUndisturbed { get; private set; } = true;
 
+    /// <summary>The nodes that are down or cut off when the copies start.</summary>
+    public IReadOnlyList<SimulatedNode> Absent { get; private set; } = [];
+
     private Random Random => _world.Random;
 
     /// <param name="prepared">Called when the copies are on their machines, before they start.</param>
@@ -133,6 +136,8 @@ internal sealed class CopyNemesis(SimulatedCluster cluster)
         {
             _world.Trace.Add("the absent nodes stay down");
         }
+
+        Absent = [.. struck.Union(others.Where(static node => !node.IsAlive))];
     }
 }
 
