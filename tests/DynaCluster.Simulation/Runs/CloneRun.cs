@@ -64,6 +64,7 @@ public sealed class CloneRun
             && fault.Message.EndsWith("differs from the committed entry", StringComparison.Ordinal))
         {
             // Older copies have elected a leader, and a newer one stops rather than give up its committed entries.
+            run._report.HasEndedAtLimit = true;
         }
         catch (Exception fault)
         {

@@ -37,6 +37,9 @@ public sealed class RunReport
     /// <summary>A disk was rolled back, and a running node had seen its later state.</summary>
     public bool HasRecordedLoss { get; set; }
 
+    /// <summary>A node stopped at a documented limit of rollback detection, so recovery was not checked.</summary>
+    public bool HasEndedAtLimit { get; set; }
+
     public int LifeCount { get; private set; }
 
     public int CrashCount { get; private set; }
@@ -120,7 +123,8 @@ public sealed class RunReport
             + (RestoredCount > 0 ? $"{RestoredCount} restores, " : "")
             + (RewoundCount > 0 ? $"{RewoundCount} rewinds, " : "")
             + (SplitCount + MoveCount > 0 ? $"{SplitCount} splits, {MoveCount} moves, " : "")
-                + (HitCount > 0 ? $"{HitCount} cache hits, " : "")
+            + (HitCount > 0 ? $"{HitCount} cache hits, " : "")
+            + (HasEndedAtLimit ? "ended early at an undetectable rollback, " : "")
             + $"{StepCount} steps, {VirtualTime.TotalSeconds:F1} s of virtual time, hash {Hash}"
             + string.Concat(_findings.Select(finding => $"{Environment.NewLine}  {finding}"));
 }

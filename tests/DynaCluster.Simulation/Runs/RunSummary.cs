@@ -19,6 +19,7 @@ public sealed class RunSummary(TimeProvider time)
     private long _compared;
     private long _steps;
     private int _recorded;
+    private int _endedAtLimit;
     private int _rewinds;
     private TimeSpan _virtual;
 
@@ -42,6 +43,7 @@ public sealed class RunSummary(TimeProvider time)
         _elections += report.LeadershipCount;
         _compared += report.ComparedCount;
         _recorded += report.HasRecordedLoss ? 1 : 0;
+        _endedAtLimit += report.HasEndedAtLimit ? 1 : 0;
         _rewinds += report.RewoundCount;
         _steps += report.StepCount;
         _virtual += report.VirtualTime;
@@ -55,5 +57,6 @@ public sealed class RunSummary(TimeProvider time)
             + $"{_snapshots} snapshots, {_compared} states compared, {_steps} steps, "
             + $"{(_rewinds > 0 ? $"{_rewinds} rewinds, " : "")}"
             + $"{(_recorded > 0 ? $"{_recorded} seeds with a recorded loss, " : "")}"
+            + $"{(_endedAtLimit > 0 ? $"{_endedAtLimit} seeds ended early at an undetectable rollback, " : "")}"
             + $"{_virtual.TotalHours:F1} hours of virtual time, {time.GetElapsedTime(_begun).TotalSeconds:F0} s");
 }
