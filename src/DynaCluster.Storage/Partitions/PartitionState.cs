@@ -35,7 +35,13 @@ public sealed partial class PartitionState : IDisposable
     /// <exception cref="NewerStateException">A newer version wrote the state.</exception>
     public PartitionState(uint group, IStorageEngine engine, TimeProvider time, StateFaults? faults)
     {
-        (Group, _faults, engine.Failing) = (group, faults, faults?.Failing ?? engine.Failing);
+        Group = group;
+        _faults = faults;
+        if (faults is not null)
+        {
+            engine.Failing = faults.Failing;
+        }
+
         _engine = engine;
         _time = time;
         _batch = engine.CreateBatch();
