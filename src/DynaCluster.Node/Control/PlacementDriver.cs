@@ -128,8 +128,20 @@ internal sealed class PlacementDriver(
         NodeStatus?[] statuses = await Task.WhenAll(catalog.Nodes.Values
             .Where(node => node is { State: NodeState.Active, Storage: true })
             .Select(async node
-                => node.Id == member.Self.Id ? ownStatus() : (await others.StatusAsync(node.Id, Stopping)).Status));
+                => node.Id == member.Self.Id ? FindOwnStatus() : (await others.StatusAsync(node.Id, Stopping)).Status));
         return [.. statuses.OfType<NodeStatus>()];
+    }
+
+    private NodeStatus? FindOwnStatus()
+    {
+        try
+        {
+            return ownStatus();
+        }
+        catch (IOException)
+        {
+            return null; // the status lists a directory, which an operator may be deleting
+        }
     }
 
     /// <summary>Removes a group's leaving replicas from the catalog once exactly the desired replicas vote. The leader
