@@ -164,12 +164,12 @@ internal sealed class ChangeLogMaintainer(ReplicaTable replicas, StreamCatalogMa
     {
         ChangeOffset? Stored() => trim.TrimsChanges ? ReplicaComposer.StoredPosition(replica.Core, table) : null;
 
-        // A consumer may be added or removed meanwhile, so the position counts only if both reads find it.
+        // A consumer that is added meanwhile may start before the position from which the trim was computed.
         (ChangeOffset? before, bool isNeeded, ChangeOffset? after, ChangeOffset mark) =
             await replica.Core.Reads.RunAsync(
                 table, () => (Stored(), trim.IsNeeded(), Stored(), replica.Retention.MarkOf(table)));
         return isNeeded && replica.Core.Events.Allows(
-            !(trim.Limit() > mark && before == after && trim.Limit() > after),
+            !(trim.Limit() > mark && after >= before && trim.Limit() > after),
             $"trim the changes of the table with id {table}", "a change stays until its consumers have it");
     }
 
