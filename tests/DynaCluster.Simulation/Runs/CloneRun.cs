@@ -63,7 +63,7 @@ public sealed class CloneRun
         catch (InvariantBrokenException fault) when (run._isLossUnknown
             && fault.Message.EndsWith("differs from the committed entry", StringComparison.Ordinal))
         {
-            // Older copies have elected a leader, and a newer one stops rather than give up its committed entries.
+            // Older copies have elected a leader, and a newer one rejects its entries. A server logs that; a run ends.
             run._report.HasEndedAtLimit = true;
         }
         catch (Exception fault)

@@ -37,7 +37,7 @@ public sealed class RunReport
     /// <summary>A disk was rolled back, and a running node had seen its later state.</summary>
     public bool HasRecordedLoss { get; set; }
 
-    /// <summary>A node stopped at a documented limit of rollback detection, so recovery was not checked.</summary>
+    /// <summary>The run ended at a documented limit of rollback detection, so recovery was not checked.</summary>
     public bool HasEndedAtLimit { get; set; }
 
     public int LifeCount { get; private set; }

@@ -69,7 +69,7 @@ public sealed class SimulationRunTests
     {
         NodeForms forms = NodeForms.Three.WithController();
         RunReport report = Enumerable.Range(1, 20).Select(seed => CloneRun.Run(seed, forms))
-            .First(static run => run.Findings.Count > 0 || run.HasRecordedLoss);
+            .First(static run => run.Findings.Count > 0 || run is { HasRecordedLoss: true, HasEndedAtLimit: false });
         Assert.Empty(report.Findings);
         Assert.Equal(report.Hash, CloneRun.Run(report.Seed, forms).Hash);
     }
