@@ -123,12 +123,15 @@ public sealed class BackupClient(SimulatedCluster cluster, Connection connection
         => BeginAsync(JobKind.Rewind, new Job { Table = new TableDefinition { Name = table }, Rewind = window }, null);
 
     /// <summary>Waits until a job has reached a phase or a later one.</summary>
-    public async Task<Job> WaitAsync(JobResponse begun, JobPhase phase = JobPhase.Completed)
+    /// <param name="isExcused">While it is true, the time does not count against the limit.</param>
+    public async Task<Job> WaitAsync(
+        JobResponse begun, JobPhase phase = JobPhase.Completed, Func<bool>? isExcused = null)
     {
         Job job = begun.Job ?? throw new SimulationException($"A job was rejected: {begun.Error}");
         for (long since = cluster.World.Now; job.Phase < phase; await PauseAsync(since, job))
         {
             job = (await AskAsync(new JobRequest { Query = new JobQuery { Id = job.Id } })).Job;
+            since = isExcused?.Invoke() == true ? cluster.World.Now : since;
         }
 
         return job;

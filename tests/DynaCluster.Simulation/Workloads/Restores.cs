@@ -52,7 +52,7 @@ public sealed class Restores(SimulatedCluster cluster, Connection connection, Ru
             Func<Action<Func<RowKey, ByteString>>> respond = shared.BeginSnapshot();
             if (await _client.BeginBackupAsync(_table.Name) is { Error: null } begun)
             {
-                await _client.WaitAsync(begun, JobPhase.Running);
+                await _client.WaitAsync(begun, JobPhase.Running, isExcused: () => !isOver());
                 _backups.Add((begun, respond()));
             }
 
