@@ -98,7 +98,8 @@ list_hot_methods() {
   [ -n "${DYNACLUSTER_SERVER:-}" ] || build_native server
   build_changed bench/DynaCluster.Bench
   DYNACLUSTER_SERVER=$server perf record --quiet -g --freq 3000 --output "$profile" -- \
-    bench/DynaCluster.Bench/bin/Release/net10.0/DynaCluster.Bench production --parts plain --pairs 1 --seconds 2
+    bench/DynaCluster.Bench/bin/Release/net10.0/DynaCluster.Bench production --parts plain --pairs 1 --seconds 2 \
+    --rate-seconds 0
   perf script --input "$profile" --fields comm,time,ip,sym,dso --no-demangle |
     awk -v file="($(realpath "$server"))" '
       /^[^\t].*:/ { now = $NF + 0; if ($1 == "wrk") until = now + 0.01 }

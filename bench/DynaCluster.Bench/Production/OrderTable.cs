@@ -8,8 +8,7 @@ internal enum OrderOperation
 }
 
 /// <summary>The table "orders": ten items of 1 KB for each partition key, with text that compresses like prose.
-/// Requests are numbered. Each pass over the keys writes the other of two versions, so every put changes its item.
-/// </summary>
+/// Requests are numbered, and the text begins with the number, so every put changes its item.</summary>
 internal static class OrderTable
 {
     public const string Name = "orders";
@@ -26,7 +25,7 @@ internal static class OrderTable
          "KeySchema":[{"AttributeName":"pk","KeyType":"HASH"},{"AttributeName":"sk","KeyType":"RANGE"}]}
         """;
 
-    /// <summary>The number of requests after which they repeat.</summary>
+    /// <summary>The number of requests that write two versions of every item.</summary>
     public static int Cycle => s_fields.Length;
 
     /// <summary>Consecutive requests have different partition keys.</summary>
@@ -36,7 +35,16 @@ internal static class OrderTable
         return (FormattableString.Invariant($"customer{customer:D8}"), FormattableString.Invariant($"order{order}"));
     }
 
-    public static IEnumerable<(string Name, string Text)> FieldsOf(int request) => s_fields[request % Cycle];
+    /// <summary>Of ten requests, six are GetItem, three PutItem and one a Query.</summary>
+    public static OrderOperation MixedOperationOf(int request) => new Random(request).Next(10) switch
+    {
+        < 6 => OrderOperation.GetItem,
+        < 9 => OrderOperation.PutItem,
+        _ => OrderOperation.Query,
+    };
+
+    public static IEnumerable<(string Name, string Text)> FieldsOf(int request) => s_fields[request % Cycle].Select(
+        (field, at) => at == 0 ? (field.Name, $"{request} {field.Text}"[..FieldLength]) : field);
 
     public static string BodyOf(OrderOperation operation, int request)
     {

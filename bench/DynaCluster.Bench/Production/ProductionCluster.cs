@@ -37,6 +37,7 @@ internal sealed class ProductionCluster : IAsyncDisposable
     private readonly LocalCluster _nodes;
     private readonly Target[] _routers;
     private readonly HttpClient _http;
+    private int _nextRequest = OrderTable.Cycle;
 
     private ProductionCluster(RunFolder folder, ClusterShape shape)
     {
@@ -90,6 +91,18 @@ internal sealed class ProductionCluster : IAsyncDisposable
     public Task SendAsync(OrderOperation operation, int request) => Dataset.CallAsync(
         _http, _routers[(request + (request / OrderTable.Items)) % _routers.Length], operation.ToString(),
         OrderTable.BodyOf(operation, request));
+
+    /// <summary>The requests have numbers that no other load uses.</summary>
+    public Side Offer(FixedLoad load)
+    {
+        Task SendNextAsync()
+        {
+            int request = _nextRequest++;
+            return SendAsync(load.OperationOf(request), request);
+        }
+
+        return new Side(Target.Name, length => load.RunAsync(() => Target.Cpu, SendNextAsync, length));
+    }
 
     /// <summary>Signs requests for wrk, which stay valid for 15 minutes. A run's CPU time includes the background work
     /// after it.</summary>

@@ -27,13 +27,14 @@ internal sealed class ProductionCommands(Option<int> pairs, Func<ParseResult, bo
         };
         Option<OrderOperation[]> operations = new("--operations")
         {
-            Description = "Operations to measure.",
+            Description = "Operations to measure at saturation, and against MongoDB.",
             AllowMultipleArgumentsPerToken = true,
             DefaultValueFactory = _ => Enum.GetValues<OrderOperation>(),
         };
+        Option<int> rateSeconds = CreateRateSeconds();
         Command command = new("production", "Compare three nodes with signatures, TLS, encryption and PITR.")
         {
-            pairs, seconds, parts, other, targets, operations,
+            pairs, seconds, rateSeconds, parts, other, targets, operations,
         };
         command.Validators.Add(given =>
         {
@@ -47,11 +48,12 @@ internal sealed class ProductionCommands(Option<int> pairs, Func<ParseResult, bo
         {
             bool Wants(string part) => parsed.GetValue(parts) is not [_, ..] chosen || chosen.Contains(part);
             await using ProductionCluster ours = await ProductionCluster.StartAsync(new ClusterShape("production"));
-            ProductionComparison comparison =
-                new(ours, parsed.GetRequiredValue(operations), parsed.GetValue(pairs), parsed.GetValue(seconds));
+            ProductionComparison comparison = new(
+                ours, parsed.GetRequiredValue(operations), parsed.GetValue(pairs), parsed.GetValue(seconds),
+                parsed.GetValue(rateSeconds));
             bool isMet = !Wants("plain")
-                || await comparison.CompareThroughputAsync(new ClusterShape("plain") { IsPlain = true }, targets: null);
-            isMet &= parsed.GetValue(other) is not { } build || await comparison.CompareThroughputAsync(
+                || await comparison.CompareAsync(new ClusterShape("plain") { IsPlain = true }, targets: null);
+            isMet &= parsed.GetValue(other) is not { } build || await comparison.CompareAsync(
                 new ClusterShape("the other build") { Server = build.FullName }, parsed.GetRequiredValue(targets));
             return exit(parsed, isMet & (!Wants("mongodb") || await comparison.CompareWithMongoAsync()));
         });
@@ -61,9 +63,10 @@ internal sealed class ProductionCommands(Option<int> pairs, Func<ParseResult, bo
     public Command CreateRegression(Option<int> seconds)
     {
         Option<FileInfo> other = CreateOther(isRequired: true);
+        Option<int> rateSeconds = CreateRateSeconds();
         Command command = new("regression", "Check that no operation takes more CPU time than in another build.")
         {
-            pairs, seconds, other,
+            pairs, seconds, rateSeconds, other,
         };
         command.Validators.Add(given =>
         {
@@ -76,8 +79,9 @@ internal sealed class ProductionCommands(Option<int> pairs, Func<ParseResult, bo
         {
             RegressionTrial trial =
                 new(parsed.GetRequiredValue(other).FullName, parsed.GetValue(pairs), parsed.GetValue(seconds));
-            bool isMet = await trial.RunAsync(new ClusterShape("production"));
-            return exit(parsed, isMet & await trial.RunAsync(new ClusterShape("plain") { IsPlain = true }));
+            bool isMet = await trial.RunAsync(new ClusterShape("production"), parsed.GetValue(rateSeconds));
+            isMet &= await trial.RunAsync(new ClusterShape("plain") { IsPlain = true }, rateSeconds: 0);
+            return exit(parsed, isMet);
         });
         return command;
     }
@@ -111,6 +115,24 @@ internal sealed class ProductionCommands(Option<int> pairs, Func<ParseResult, bo
         command.SetAction(async (parsed, _) => exit(parsed, await new ScaleTrial(
             parsed.GetValue(rate), parsed.GetValue(pairs), parsed.GetValue(seconds)).RunAsync(parsed.GetValue(nodes))));
         return command;
+    }
+
+    private static Option<int> CreateRateSeconds()
+    {
+        Option<int> option = new("--rate-seconds")
+        {
+            Description = "Seconds per run at a fixed rate, from 0, which leaves those runs out, to 3600. Short runs "
+                + "miss part of the background work.",
+            DefaultValueFactory = _ => 60,
+        };
+        option.Validators.Add(static given =>
+        {
+            if (given.Tokens is [{ } token] && int.TryParse(token.Value, out int seconds) && seconds is < 0 or > 3600)
+            {
+                given.AddError("Give --rate-seconds from 0 to 3600.");
+            }
+        });
+        return option;
     }
 
     private static Option<FileInfo> CreateOther(bool isRequired) => new Option<FileInfo>("--other")

@@ -3,16 +3,17 @@ using DynaCluster.Bench.Clusters;
 namespace DynaCluster.Bench.Production;
 
 /// <summary>Compares a <see cref="ProductionCluster"/> with another configuration or build, and with MongoDB.</summary>
+/// <param name="rateSeconds">The length of a run of a <see cref="FixedLoad"/>; 0 leaves those loads out.</param>
 internal sealed class ProductionComparison(
-    ProductionCluster ours, IReadOnlyList<OrderOperation> operations, int pairs, int seconds)
+    ProductionCluster ours, IReadOnlyList<OrderOperation> operations, int pairs, int seconds, int rateSeconds)
 {
     /// <summary>The most CPU time as a share of MongoDB's, in the order of <see cref="OrderOperation"/>.</summary>
     private static readonly double[] s_mongoTargets = [0.2, 0.4, 0.6];
 
-    /// <summary>Saturates both clusters in turn.</summary>
+    /// <summary>Saturates both clusters in turn, and then offers them the fixed loads.</summary>
     /// <param name="targets">The least throughput as a multiple of the baseline's, in the order of
     /// <see cref="OrderOperation"/>; null if there is no target.</param>
-    public async Task<bool> CompareThroughputAsync(ClusterShape shape, IReadOnlyList<double>? targets)
+    public async Task<bool> CompareAsync(ClusterShape shape, IReadOnlyList<double>? targets)
     {
         await using ProductionCluster baseline = await ProductionCluster.StartAsync(shape);
         bool isMet = true;
@@ -33,6 +34,11 @@ internal sealed class ProductionComparison(
             }
         }
 
+        foreach (FixedLoad load in rateSeconds == 0 ? [] : FixedLoad.All)
+        {
+            isMet &= await CompareAtRateAsync(baseline, load);
+        }
+
         return isMet;
     }
 
@@ -50,8 +56,7 @@ internal sealed class ProductionComparison(
                 new Side("MongoDB", length => theirs.RunAsync(rate, length)),
                 new Side(ours.Target.Name, length => own.RunAsync(rate, length)), pairs, seconds);
             double target = s_mongoTargets[(int)operation];
-            isMet &= runs.Pairs.TrueForAll(
-                pair => RatedLoad.HasKept(pair.Baseline, rate) && RatedLoad.HasKept(pair.Ours, rate))
+            isMet &= runs.HaveKept(rate)
                 ? Footprint.Judge(
                     ClusterComparison.Median(runs.Ratios(static run => run.CpuMicroseconds)) <= target,
                     $"{operation} compared with MongoDB at {rate:F0}/s: {runs.Costs} (target {target})")
@@ -59,6 +64,20 @@ internal sealed class ProductionComparison(
         }
 
         return isMet;
+    }
+
+    private async Task<bool> CompareAtRateAsync(ProductionCluster baseline, FixedLoad load)
+    {
+        PairedRuns runs = await PairedRuns.AlternateAsync(baseline.Offer(load), ours.Offer(load), pairs, rateSeconds);
+        if (!runs.HaveKept(load.Rate))
+        {
+            return Footprint.Judge(false, $"{load.Name}: a run has not kept the rate. Use an idle machine.");
+        }
+
+        Console.WriteLine($"      {load.Name} compared with {baseline.Target.Name}: {runs.Costs}");
+        Console.WriteLine($"        {runs.Describe("p50", "ms", static run => run.P50Milliseconds)}");
+        Console.WriteLine($"        {runs.Describe("p99", "ms", static run => run.P99Milliseconds)}");
+        return true;
     }
 
     private async Task<double> FindPeakAsync(RatedLoad load)

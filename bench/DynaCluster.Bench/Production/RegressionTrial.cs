@@ -13,26 +13,39 @@ internal sealed class RegressionTrial(string other, int pairs, int seconds)
     private const double CpuRatioMax = 1.05;
     private const int WarmUpSeconds = 1;
 
-    private static readonly OrderOperation[] s_operations = Enum.GetValues<OrderOperation>();
-
-    public async Task<bool> RunAsync(ClusterShape shape)
+    /// <param name="rateSeconds">The length of a run of a <see cref="FixedLoad"/>; 0 leaves those loads out.</param>
+    public async Task<bool> RunAsync(ClusterShape shape, int rateSeconds)
     {
-        List<double[]> all = [];
+        Load[] loads =
+        [
+            .. Enum.GetValues<OrderOperation>().Select(
+                operation => new Load($"{operation}", cluster => cluster.Saturate(operation), seconds, Rate: 0)),
+            .. (rateSeconds == 0 ? [] : FixedLoad.All).Select(
+                load => new Load(load.Name, cluster => cluster.Offer(load), rateSeconds, load.Rate)),
+        ];
+        List<(LoadResult Other, LoadResult Ours)[]> all = [];
         while (all.Count < pairs)
         {
-            all.Add(await MeasurePairAsync(shape, isOursFirst: all.Count % 2 == 0));
+            all.Add(await MeasurePairAsync(shape, loads, isOursFirst: all.Count % 2 == 0));
         }
 
         bool isMet = true;
-        foreach (OrderOperation operation in s_operations)
+        foreach ((int at, Load load) in loads.Index())
         {
-            double[] ratios = [.. all.Select(pair => pair[(int)operation])];
+            PairedRuns runs = new([.. all.Select(pair => pair[at])]);
+            if (!runs.HaveKept(load.Rate))
+            {
+                isMet &= Footprint.Judge(false, $"{load.Name}: a run has not kept the rate. Use an idle machine.");
+                continue;
+            }
+
+            double[] ratios = runs.Ratios(static run => run.CpuMicroseconds);
             double mean = ratios.Average();
             double noise = 2 * Math.Sqrt(ratios.Sum(one => Math.Pow(one - mean, 2)) / (pairs - 1) / pairs);
             string range = ClusterComparison.Range(ratios);
             isMet &= Footprint.Judge(
                 mean <= CpuRatioMax + noise,
-                $"{operation}, {shape.Name}: CPU {range}, mean {mean:F2} (target {CpuRatioMax} + {noise:F2})");
+                $"{load.Name}, {shape.Name}: CPU {range}, mean {mean:F2} (target {CpuRatioMax} + {noise:F2})");
         }
 
         return isMet;
@@ -55,30 +68,35 @@ internal sealed class RegressionTrial(string other, int pairs, int seconds)
         return Path.Combine(folder, Path.GetFileName(program));
     }
 
-    /// <returns>This build's CPU time as a multiple of the other's, for each operation.</returns>
-    private async Task<double[]> MeasurePairAsync(ClusterShape shape, bool isOursFirst)
+    private async Task<(LoadResult Other, LoadResult Ours)[]> MeasurePairAsync(
+        ClusterShape shape, Load[] loads, bool isOursFirst)
     {
         await using RunFolder copies = await RunFolder.CreateAsync();
         ClusterShape ours = shape with { Server = Copy(shape.Server, copies.At("ours")) };
         ClusterShape theirs = shape with { Name = "the other build", Server = Copy(other, copies.At("other")) };
         await using ProductionCluster older = await ProductionCluster.StartAsync(isOursFirst ? ours : theirs);
         await using ProductionCluster newer = await ProductionCluster.StartAsync(isOursFirst ? theirs : ours);
-        List<double> ratios = [];
-        foreach (OrderOperation operation in s_operations)
+        List<(LoadResult, LoadResult)> results = [];
+        foreach (Load load in loads)
         {
-            double first = await MeasureAsync(older.Saturate(operation));
-            double second = await MeasureAsync(newer.Saturate(operation));
-            ratios.Add(isOursFirst ? first / second : second / first);
+            LoadResult first = await load.MeasureAsync(older);
+            LoadResult second = await load.MeasureAsync(newer);
+            results.Add(isOursFirst ? (second, first) : (first, second));
         }
 
-        return [.. ratios];
+        return [.. results];
     }
 
-    private async Task<double> MeasureAsync(Side side)
+    /// <param name="Rate">Requests per second; 0 for saturation.</param>
+    private sealed record Load(string Name, Func<ProductionCluster, Side> SideOf, int Seconds, int Rate)
     {
-        await side.Run(WarmUpSeconds);
-        LoadResult result = await side.Run(seconds);
-        ClusterComparison.Print(side.Name, result);
-        return result.CpuMicroseconds;
+        public async Task<LoadResult> MeasureAsync(ProductionCluster cluster)
+        {
+            Side side = SideOf(cluster);
+            await side.Run(WarmUpSeconds);
+            LoadResult result = await side.Run(Seconds);
+            ClusterComparison.Print(side.Name, result);
+            return result;
+        }
     }
 }

@@ -6,8 +6,8 @@ using DynaCluster.Processes;
 
 namespace DynaCluster.Bench.Production;
 
-/// <summary>Measures what one fixed load costs the busiest node of ever larger clusters. Of ten requests, six are
-/// GetItem, three PutItem and one a Query. The clusters run one after the other.</summary>
+/// <summary>Measures what one fixed load costs the busiest node of ever larger clusters. The clusters run one
+/// after the other.</summary>
 /// <param name="rate">Requests per second.</param>
 internal sealed partial class ScaleTrial(int rate, int pairs, int seconds)
 {
@@ -29,13 +29,6 @@ internal sealed partial class ScaleTrial(int rate, int pairs, int seconds)
 
         return isMet;
     }
-
-    private static OrderOperation OperationOf(int request) => new Random(request).Next(10) switch
-    {
-        < 6 => OrderOperation.GetItem,
-        < 9 => OrderOperation.PutItem,
-        _ => OrderOperation.Query,
-    };
 
     /// <returns>The use of each node per second while something runs.</returns>
     private static async Task<Use[]> WatchAsync(Target target, Func<Task> activity)
@@ -67,7 +60,8 @@ internal sealed partial class ScaleTrial(int rate, int pairs, int seconds)
     {
         await using ProductionCluster cluster =
             await ProductionCluster.StartAsync(new ClusterShape($"{nodes} nodes") { Nodes = nodes, Groups = Groups });
-        RatedLoad load = new(() => cluster.Target.Cpu, request => cluster.SendAsync(OperationOf(request), request));
+        RatedLoad load = new(
+            () => cluster.Target.Cpu, request => cluster.SendAsync(OrderTable.MixedOperationOf(request), request));
         await load.RunAsync(rate, seconds);
         List<(Use[] Idle, Use[] Added)> all = [];
         bool hasKeptRate = true;
