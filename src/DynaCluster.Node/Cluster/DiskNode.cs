@@ -16,6 +16,7 @@ using DynaCluster.Placement.Runs;
 using DynaCluster.Storage.Disks;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Folders;
+using DynaCluster.Storage.Rows;
 using DynaCluster.Telemetry.Metrics;
 using Microsoft.Extensions.Logging;
 
@@ -45,6 +46,7 @@ public sealed class DiskNode
     private readonly DiskReserve _reserve;
     private readonly ReadPool _reads;
     private readonly RocksResources _resources;
+    private readonly CacheShares _caches;
     private readonly SegmentLogStore _store;
     private readonly NodeLog _log;
     private readonly ReplicaFolders _folders;
@@ -68,6 +70,7 @@ public sealed class DiskNode
         LargeReads = ReadPool.ForLargeReads(Environment.ProcessorCount, settings.Memory.HeapBytes);
         Memory = MemoryBudget.OfProcess(settings.Memory.HeapBytes, time);
         _resources = opened.AddDisposable(RocksResources.For(settings.Memory, _shares, settings.Keys));
+        _caches = opened.AddDisposable(new CacheShares(_resources, settings.CachesRows, settings.Random));
         _store = opened.AddDisposable(
             SegmentLogStore.Open(Path.Combine(folder, "raftlog"), sync: true, _shares.LogSegmentBytes, settings.Keys));
         _log = new NodeLog(_store, member.Fatal) { Time = time, Timing = settings.Groups.Timing, DiskReads = _reads };
@@ -149,7 +152,8 @@ public sealed class DiskNode
             {
                 Vectors = _settings.Groups.Vectors with { Processors = Environment.ProcessorCount },
             },
-            VectorMemory = new(_settings.Memory.CacheBytes / 2, _resources.LendCache, _settings.Time),
+            Rows = _caches.Rows,
+            VectorMemory = new(_caches.VectorBytesMax, _caches.LendToVectors, _settings.Time),
             Memory = Memory,
             Clock = _member.Clock,
             Time = _settings.Time,

@@ -89,6 +89,9 @@ public sealed record DiskNodeSettings
 
     public required MemoryShares Memory { get; init; }
 
+    /// <summary>Whether a part of the block cache's memory holds decrypted rows.</summary>
+    public bool CachesRows { get; init; } = true;
+
     /// <summary>Whether the node has the replicator role. Other regions reach it through its gRPC API.</summary>
     public bool IsReplicator { get; init; }
 

@@ -9,6 +9,7 @@ using DynaCluster.Placement.Runs;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using DynaCluster.Storage.Disks;
+using DynaCluster.Storage.Rows;
 using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Node.Hosting;
@@ -52,6 +53,9 @@ public sealed record NodeParts
 
     /// <summary>Runs the long parts of Query and Scan pages; null if <see cref="DiskReads"/> does.</summary>
     public ReadScheduler? LargeReads { get; init; }
+
+    /// <summary>Null if reads use only the stores.</summary>
+    public required RowCache? Rows { get; init; }
 
     /// <summary>The memory for the codes that speed up searches of vector indexes.</summary>
     public VectorMemory VectorMemory { get => field ??= new(DefaultVectorBytes, static _ => { }, Time); init; }

@@ -70,7 +70,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
             failure => Fail(identity, condition, failure));
         try
         {
-            PartitionState state = new(identity.Group, engine, parts.Time, faults);
+            PartitionState state = new(identity.Group, engine, parts.Time, faults, parts.Rows);
             GroupReplica replica = Compose(identity, founding, condition, state);
             Flusher.Add(state);
             return replica;
@@ -401,6 +401,13 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
         Observe(MetricList.GroupSize, static replica => replica.MeasureLoad()?.Bytes ?? 0);
         Observe(MetricList.GroupBusy, static replica => replica.MeasureLoad()?.Busy ?? 0);
         Metrics.Meter.Observe(VectorMetricList.CodeCache, () => parts.VectorMemory.UsedBytes);
+        if (parts.Rows is { } rows)
+        {
+            Metrics.Meter.Observe(StorageMetricList.RowCacheSize, () => rows.UsedBytes);
+            Metrics.Meter.Observe(StorageMetricList.RowCacheHits, () => rows.Hits);
+            Metrics.Meter.Observe(StorageMetricList.RowCacheMisses, () => rows.Misses);
+        }
+
         Metrics.ObserveIndexes(FindIndexLags);
         Metrics.Kinesis.Observe(() => Replicas.All
             .SelectMany(static replica => replica.BackgroundTasks.OfType<KinesisDelivery>())

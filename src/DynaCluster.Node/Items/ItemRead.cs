@@ -2,7 +2,6 @@ using DynaCluster.Expressions;
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Tables;
 using DynaCluster.Protocol;
-using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Partitions;
 using Google.Protobuf;
 
@@ -13,7 +12,7 @@ internal static class ItemRead
 {
     public static GetResponse Read(PartitionState state, TableSchema? table, GetRequest request)
     {
-        if (state.Read(ColumnFamily.Items, request.Key.Span) is not { } stored)
+        if (state.Rows.Read(request.Key.Span) is not { } stored)
         {
             return new GetResponse();
         }

@@ -7,6 +7,7 @@ using DynaCluster.Protocol;
 using DynaCluster.Storage.Disks;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Partitions;
+using DynaCluster.Storage.Rows;
 using Google.Protobuf;
 
 namespace DynaCluster.Node.Items;
@@ -46,6 +47,12 @@ internal sealed class RangeRead
             : schema.LocalIndexes.First(index => index.Id == request.Index);
         _fetches = _index is { } index && BaseFetch.IsNeeded(schema, index, request);
     }
+
+    private ColumnFamily Family => _request.Index == 0 ? ColumnFamily.Items : ColumnFamily.LocalIndex;
+
+    private long BytesMax => _request.MaxBytes == 0 ? Limits.PageBytesMax : _request.MaxBytes;
+
+    private bool IsQuery => KeyCodec.HaveSameHash(_request.Low.Span, _request.High.Span);
 
     /// <param name="first">Null to read the first piece. If that has a <see cref="RangeResponse.Rest"/>, pass it here
     /// to complete it.</param>
@@ -96,15 +103,55 @@ internal sealed class RangeRead
             return;
         }
 
-        bool isTable = _request.Index == 0;
-        ColumnFamily family = isTable ? ColumnFamily.Items : ColumnFamily.LocalIndex;
-        long bytesMax = _request.MaxBytes == 0 ? Limits.PageBytesMax : _request.MaxBytes;
-        bool isScan = !KeyCodec.HaveSameHash(_request.Low.Span, _request.High.Span);
-        var use = CursorUse.ForPage(
-            _request.Limit, isScan && !isFirstPiece ? bytesMax : Math.Min(bytesMax, QueryReadaheadBytes), isScan);
+        if (!(isFirstPiece && IsQuery && TryReadCached(low, high)))
+        {
+            ReadStored(low, high, isFirstPiece);
+        }
+
+        if (_output.Length > 0)
+        {
+            byte[] items = GC.AllocateUninitializedArray<byte>(_response.Items.Length + _output.Length);
+            _response.Items.Span.CopyTo(items);
+            _output.Written.CopyTo(items.AsSpan(_response.Items.Length));
+            _response.Items = UnsafeByteOperations.UnsafeWrap(items);
+        }
+    }
+
+    /// <returns>False if the row cache lacks a part of the first piece. Nothing has been read then.</returns>
+    private bool TryReadCached(ReadOnlySpan<byte> low, ReadOnlySpan<byte> high)
+    {
+        using CachedCursor? cursor = _state.Rows.OpenCached(Family, low, high, _request.Reverse);
+        if (cursor is null)
+        {
+            return false;
+        }
+
+        ReadRows(cursor, isFirstPiece: true);
+        if (cursor.IsCutShort)
+        {
+            (_response, _fetchedBytes) = (new RangeResponse(), 0);
+            _output.Truncate(0);
+        }
+
+        return !cursor.IsCutShort;
+    }
+
+    private void ReadStored(ReadOnlySpan<byte> low, ReadOnlySpan<byte> high, bool isFirstPiece)
+    {
+        long expected = IsQuery || isFirstPiece ? Math.Min(BytesMax, QueryReadaheadBytes) : BytesMax;
+        CursorUse use = CursorUse.ForPage(_request.Limit, expected, !IsQuery) with { SkipsGaps = !low.IsEmpty };
         ReadPool.NoteResultSize(use.ExpectedBytes); // the readahead takes that much for each file
-        using IStorageCursor cursor =
-            _state.OpenCursor(family, low, high, _request.Reverse, use with { SkipsGaps = !low.IsEmpty });
+
+        // Later pages belong to a walk through a large partition, which would displace other rows.
+        using IStorageCursor cursor = isFirstPiece && IsQuery && _request.After.IsEmpty
+            ? _state.Rows.OpenFilling(Family, low, high, _request.Reverse, use)
+            : _state.OpenCursor(Family, low, high, _request.Reverse, use);
+        ReadRows(cursor, isFirstPiece);
+    }
+
+    private void ReadRows(IStorageCursor cursor, bool isFirstPiece)
+    {
+        (bool isTable, long bytesMax) = (_request.Index == 0, BytesMax);
         while (cursor.MoveNext())
         {
             MapView item = new(isTable ? ItemHeader.ItemOf(cursor.Value) : cursor.Value);
@@ -131,14 +178,6 @@ internal sealed class RangeRead
                 break;
             }
         }
-
-        if (_output.Length > 0)
-        {
-            byte[] items = GC.AllocateUninitializedArray<byte>(_response.Items.Length + _output.Length);
-            _response.Items.Span.CopyTo(items);
-            _output.Written.CopyTo(items.AsSpan(_response.Items.Length));
-            _response.Items = UnsafeByteOperations.UnsafeWrap(items);
-        }
     }
 
     private void Evaluate(MapView stored, int size)
@@ -153,7 +192,7 @@ internal sealed class RangeRead
         }
 
         // Pooled, as for GetItem: one page fetches up to a megabyte of items.
-        using PooledValue? found = _state.Read(ColumnFamily.Items, ItemExtracts.StorageKey(_schema, stored));
+        using PooledValue? found = _state.Rows.Read(ItemExtracts.StorageKey(_schema, stored), fills: IsQuery);
         MapView item = found is null ? default : ChargeAndCheckBaseItem(found.Memory.Span);
         if (item.Count > 0)
         {

@@ -30,7 +30,8 @@ internal sealed class RewindWrite(RewindRequest request) : GroupWrite<RewindResp
         ReleasePrefetched();
         for (int read = 0; _current.Count < request.Items.Count && read < Limits.ReplicatedReadBytesMax;)
         {
-            _current.Add(PrefetchedVersion.Read(state, schemas, request.Items[_current.Count].Key.Span));
+            _current.Add(
+                PrefetchedVersion.Read(state, schemas, request.Items[_current.Count].Key.Span, isJob: true));
             read += _current[^1].Item.Value?.Length ?? 0;
         }
     }

@@ -45,9 +45,7 @@ internal sealed class TransactRead(TransactReadRequest request) : GroupWrite<Tra
             ReadPool.NoteResultSize(bytes);
 
             // Items beyond the size limit are not prefetched. They are needed only if earlier items have shrunk.
-            PooledValue? found = bytes > Limits.TransactionBytesMax
-                ? null
-                : state.Read(ColumnFamily.Items, item.Key.Span);
+            PooledValue? found = bytes > Limits.TransactionBytesMax ? null : state.Rows.Read(item.Key.Span);
             _prefetched.Add(bytes > Limits.TransactionBytesMax ? default : new Prefetched(tag, found));
             bytes += found?.Memory.Length ?? 0;
         }

@@ -85,6 +85,7 @@ public static class Roles
                 ? ""
                 : NodeAddresses.Format(options.Host, options.Port),
             Memory = ProcessMemory.Divide(options.MemoryBytes, options.CacheBytes ?? 0),
+            CachesRows = options.CachesRows,
             Groups = GroupSettingsOf(options, kinesis),
             Elasticity = options.Elasticity,
             MemoryBytes = options.MemoryBytes ?? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes,

@@ -141,6 +141,10 @@ public static class OptionTable
             + "cache gets what requests and writes do not need: about half of 2GiB or more. Default: no limit, and "
             + "caches that are sized from the machine's or container's memory.");
 
+    public static readonly OptionDefinition RowCache =
+        new("row-cache", "MODE", "Whether a storage node keeps recently read items decrypted in memory, in up to half "
+            + "of the block cache's share: on or off. Reads return the same results either way. Default: on.");
+
     public static readonly OptionDefinition SlowRequestTime =
         new("slow-request-time", "TIME", "Requests for items that take at least this long are logged, without keys or "
             + "values, and at most once in 10 s. Default: 500ms.");
@@ -320,7 +324,7 @@ public static class OptionTable
     public static IReadOnlyList<OptionSection> Sections { get; } =
     [
         new("General", [Config, LogLevel, SlowRequestTime, Patterns, StopDelay]),
-        new("Storage", [Data, Groups, DiskReserve, Memory]),
+        new("Storage", [Data, Groups, DiskReserve, Memory, RowCache]),
         new("Backups, exports and imports", [Archive, JournalInterval, Buckets, S3Endpoint, S3Region, S3Credentials]),
         new("Kinesis destinations", [KinesisEndpoint, KinesisRegion, KinesisCredentials, KinesisBacklog]),
         new("Network", [Bind, Advertise, Port, GrpcPort, NodePort, AdminPort, AdminBind, Console]),

@@ -30,6 +30,7 @@ public sealed partial class OptionsBinder
         {
             CacheBytes = cache,
             MemoryBytes = memory,
+            CachesRows = IsOn(OptionTable.RowCache),
             SlowRequestTime = Time(
                 OptionTable.SlowRequestTime, options.SlowRequestTime, TimeSpan.FromMilliseconds(1),
                 TimeSpan.FromHours(1)),

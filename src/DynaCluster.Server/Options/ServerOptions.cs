@@ -158,6 +158,8 @@ public sealed record ServerOptions
     /// <summary>The limit of the process's memory; null for none.</summary>
     public long? MemoryBytes { get; init; }
 
+    public bool CachesRows { get; init; } = true;
+
     /// <summary>Requests that take at least this long are logged.</summary>
     public TimeSpan SlowRequestTime { get; init; } = RouterOptions.SlowRequestTimeDefault;
 

@@ -71,6 +71,7 @@ public sealed partial class PartitionState
     private void ApplyRun(ReadOnlySpan<LogEntry> entries, Span<ApplyVerdict> verdicts)
     {
         _batch.Clear();
+        Rows.Clear();
         GroupMeta meta = _meta;
         GroupTables tables = _tables;
         UnreadableEntryException? unreadable = null;
@@ -187,7 +188,7 @@ public sealed partial class PartitionState
             Recent.Clear(entry.Index);
         }
 
-        AddMutations(ref reader, entry.Index);
+        AddMutations(ref reader, entry.Payload, entry.Index);
         meta = meta with
         {
             HighestStamp = Math.Max(meta.HighestStamp, reader.Header.HighestStamp),
@@ -247,7 +248,7 @@ public sealed partial class PartitionState
         return new GroupTable(table.Table, table.Version, stored.AsMemory(sizeof(uint)));
     }
 
-    private void AddMutations(ref EntryReader reader, long index)
+    private void AddMutations(ref EntryReader reader, ReadOnlyMemory<byte> payload, long index)
     {
         ReadOnlySpan<byte> item = default;
         ReadOnlySpan<byte> previousKey = default;
@@ -271,6 +272,7 @@ public sealed partial class PartitionState
                     break;
             }
 
+            Rows.Note(reader.Mutation, reader.Family, reader.Key, reader.Value, payload);
             RecordChangeTags(reader.Mutation, reader.Family, reader.Key, index);
             if (reader.Family == ColumnFamily.Meta)
             {
@@ -316,9 +318,9 @@ public sealed partial class PartitionState
         ReadOnlySpan<byte> record = reader.Value;
         if ((ChangeRecord.FlagsOf(record) & ChangeFlags.OldImageInState) != 0)
         {
-            ReadOnlySpan<byte> old = _engine.Get(ColumnFamily.Items, itemKey);
-            Invariant.That(!old.IsEmpty);
-            record = ChangeRecord.WithOldImage(record, ItemHeader.ItemOf(old));
+            using PooledValue? old = Rows.Read(itemKey, fills: false);
+            Invariant.That(old is { Length: > 0 });
+            record = ChangeRecord.WithOldImage(record, ItemHeader.ItemOf(old.Memory.Span));
         }
 
         bool itemFollows = (ChangeRecord.FlagsOf(record) & ChangeFlags.ItemFollows) != 0;

@@ -76,7 +76,7 @@ public sealed partial class PartitionState
     {
         lock (_snapshotLock)
         {
-            _engine.Write(_batch);
+            Rows.Write(_batch);
             NotifyWatcher(entries, verdicts);
             (_tables, _meta) = (tables, meta);
             if (_awaitedSnapshot is { } waiting && AppliedIndex >= _awaitedIndex)

@@ -5,6 +5,7 @@ using DynaCluster.Model.Changes;
 using DynaCluster.Model.Errors;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Records;
+using DynaCluster.Storage.Rows;
 
 namespace DynaCluster.Storage.Partitions;
 
@@ -32,8 +33,10 @@ public sealed partial class PartitionState : IDisposable
     private bool _disposed;
 
     /// <param name="faults">Null for a state that is opened briefly, and whose user handles its exceptions.</param>
+    /// <param name="rows">The node's row cache; null to read only the store.</param>
     /// <exception cref="NewerStateException">A newer version wrote the state.</exception>
-    public PartitionState(uint group, IStorageEngine engine, TimeProvider time, StateFaults? faults)
+    public PartitionState(
+        uint group, IStorageEngine engine, TimeProvider time, StateFaults? faults, RowCache? rows = null)
     {
         Group = group;
         _faults = faults;
@@ -45,6 +48,7 @@ public sealed partial class PartitionState : IDisposable
         _engine = engine;
         _time = time;
         _batch = engine.CreateBatch();
+        Rows = new GroupRows(engine, rows);
         _meta = GroupMeta.Decode(engine.Get(ColumnFamily.Meta, MetaKeys.State), group);
         _tables = LoadTables(engine);
         NextRangeEpoch = _meta.RangeEpoch;
@@ -65,6 +69,9 @@ public sealed partial class PartitionState : IDisposable
     public ulong NextRangeEpoch { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
     public GroupTables Tables => _tables;
+
+    /// <summary>Reads through the row cache. The other read methods of the state use only the store.</summary>
+    public GroupRows Rows { get; }
 
     /// <summary>The change tags of the latest entries, which caches use for invalidation.</summary>
     public RecentTags Recent { get; }

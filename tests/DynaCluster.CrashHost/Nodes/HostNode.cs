@@ -122,6 +122,7 @@ public sealed partial class HostNode : IAsyncDisposable
         },
         new NodeParts
         {
+            Rows = null,
             Cluster = Connect(),
             Storage = new Storage(this),
             Supply = _supply,

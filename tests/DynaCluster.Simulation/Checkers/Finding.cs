@@ -35,4 +35,5 @@ public enum Checker
     Vectors,
     Rewinds,
     Elections,
+    RowCache,
 }

@@ -58,6 +58,10 @@ public sealed class MemoryEngine : IStorageEngine
     /// <summary>Returns an engine with all written state, as a fetched checkpoint would contain it.</summary>
     public MemoryEngine Copy() => new(_written) { DamagedFamily = DamagedFamily };
 
+    /// <returns>Null if the family is empty.</returns>
+    public byte[]? PickKey(ColumnFamily family, Random random)
+        => _written[family] is { Count: > 0 } rows ? rows[random.Next(rows.Count)].Key : null;
+
     public byte[]? Get(ColumnFamily family, ReadOnlySpan<byte> key)
     {
         if (CachedReads.Current is { } cached && Misses())

@@ -17,12 +17,16 @@ using DynaCluster.Simulation.Networks;
 using DynaCluster.Simulation.Workloads;
 using DynaCluster.Simulation.Worlds;
 using DynaCluster.Storage.Engines;
+using DynaCluster.Storage.Rows;
 
 namespace DynaCluster.Simulation.Nodes;
 
 /// <summary>The replicas of one life: those of a real cluster member, or those that a scenario places.</summary>
 public sealed partial class SimulatedNode
 {
+    /// <summary>Small enough that rows are evicted.</summary>
+    private const long RowCacheBytes = 64 * 1024;
+
     /// <param name="control">Null in a scripted cluster.</param>
     internal NodeHost Compose(NodeLife life, ClusterParts cluster, ILeaderFitness fitness, NodeControl? control)
     {
@@ -53,6 +57,7 @@ public sealed partial class SimulatedNode
                 Cluster = cluster,
                 Storage = new ReplicaStorage(this, life, new LogSetup(links, fitness, control?.Snapshots)),
                 DiskReads = log.DiskReads,
+                Rows = new RowCache(RowCacheBytes, _world.Random, static _ => { }),
                 Supply = control is null ? null : new SimulatedSupply(this, control, log, _world.Random),
                 Groups = life.Groups,
                 Time = process.Time,

@@ -125,7 +125,8 @@ public static class SimulationRun
         return Task.WhenAll(
             [.. askers.Select(id => counter.WatchAsync(sites.ConnectAt(id / 2), id % 2 == 0, isOver)),
                 .. askers.Select(id => shared.AskAsync(
-                    sites.ConnectAt(id / 2), SharingClientCount + 1 + id, id % 2 == 0, isOver))]);
+                    sites.ConnectAt(id / 2), SharingClientCount + 1 + id, id % 2 == 0, isOver)),
+                .. cluster.Nodes.Select(node => new RowCacheCheck(cluster, node).RunAsync(isOver))]);
     }
 
     internal static async Task<RowTable> CreateTableAsync(Connection connection, Protocol.CatalogRequest request)

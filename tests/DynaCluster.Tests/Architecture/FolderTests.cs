@@ -25,7 +25,7 @@ public sealed class FolderTests
         ["DynaCluster.Expressions"] = ["Syntax", "Plans", "Evaluation", "Binding", Root, "Legacy", "PartiQl"],
         ["DynaCluster.Consensus"] =
             ["Faults", "Links", "Frames", "Logs", "Replication", "Elections", "Snapshots", "Engine", "Ports", Root],
-        ["DynaCluster.Storage"] = ["Folders", "Disks", "Engines", "Records", "Entries", "Partitions", Root],
+        ["DynaCluster.Storage"] = ["Folders", "Disks", "Engines", "Rows", "Records", "Entries", "Partitions", Root],
         ["DynaCluster.Routing"] = ["Links", Root, "Caching", "Transactions", "Items"],
         ["DynaCluster.Client"] = ["Errors", "Admin", "Routing", "Objects", "Telemetry", Root, "Streams"],
         ["DynaCluster.Files"] = ["Text", "Json", "Csv", "Ion", "Sources", "Bulk", Root],

@@ -23,6 +23,7 @@ internal sealed class ManualNode(Func<ReplicaIdentity, Membership?, ReplicatedSt
         Cluster = Adjust(LoneNode.Connect(Catalog, time, new(), FreeSpace.Unlimited, NullLogger.Instance)),
         Storage = this,
         Supply = null,
+        Rows = null,
         Clock = new(time, Limits.ClockOffsetMax, Limits.DeletionDelayMax) { IsCompared = false },
         Time = time,
         Random = new Random(1),
