@@ -27,7 +27,7 @@ internal static class ForwardingCodec
     public static ForwardedHead Describe(HttpContext caller) => new()
     {
         SourceAddress = caller.Connection.RemoteIpAddress?.ToString() ?? "",
-        IsSecure = RequestAccess.IsSecureTransport(caller),
+        IsSecure = new HttpContextView(caller).IsSecure,
         Method = caller.Request.Method,
         RawTarget = caller.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget,
         Headers =
@@ -101,7 +101,7 @@ internal static class ForwardingCodec
         features.Set(call.Features.Get<IHttpResponseFeature>());
         features.Set(call.Features.Get<IHttpResponseBodyFeature>());
         features.Set(call.Features.Get<IHttpRequestLifetimeFeature>());
-        features.Set(new ForwardedCaller(head.IsSecure && RequestAccess.IsSecureTransport(call)));
+        features.Set(new ForwardedCaller(head.IsSecure && new HttpContextView(call).IsSecure));
         call.Response.OnStarting(() =>
         {
             call.Response.Headers.Remove("Connection"); // HTTP/2 forbids it

@@ -29,9 +29,8 @@ public sealed class RegionForwarder(RouterContext router, Gatekeeper gate, Func<
     }
 
     /// <returns>Null if this region serves the request. A request is never forwarded twice.</returns>
-    internal RegionDefinition? FindTarget(HttpContext caller)
-        => SignedRegion.FindOther(caller.Request, router.Catalog.Current) is { } region
-            && caller.Features.Get<ForwardedCaller>() is null
+    internal RegionDefinition? FindTarget(RequestView request)
+        => SignedRegion.FindOther(request, router.Catalog.Current) is { } region && !request.IsForwarded
             ? region
             : null;
 

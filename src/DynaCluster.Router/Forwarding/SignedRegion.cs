@@ -1,7 +1,7 @@
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Identity;
-using Microsoft.AspNetCore.Http;
+using DynaCluster.Router.Requests;
 
 namespace DynaCluster.Router.Forwarding;
 
@@ -9,7 +9,7 @@ namespace DynaCluster.Router.Forwarding;
 internal static class SignedRegion
 {
     /// <returns>Null unless the request is signed for another region that is connected to this one.</returns>
-    public static RegionDefinition? FindOther(HttpRequest request, CatalogSnapshot catalog)
+    public static RegionDefinition? FindOther(RequestView request, CatalogSnapshot catalog)
     {
         IReadOnlyList<RegionDefinition> regions = catalog.Regions;
         ReadOnlySpan<char> scope = regions.Count == 0 ? [] : SignatureFields.Of(request).Scope;

@@ -34,7 +34,7 @@ public sealed class ForwardingReceiver(
         }
 
         HttpContext caller = ForwardingCodec.Unwrap(call, head);
-        return requiresTls && !RequestAccess.IsSecureTransport(caller)
+        return requiresTls && !new HttpContextView(caller).IsSecure
             ? RejectAsync(call, ApiErrors.TlsRequired.Message)
             : endpoint.HandleAsync(caller);
     }

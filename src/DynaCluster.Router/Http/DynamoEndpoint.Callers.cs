@@ -21,8 +21,8 @@ public sealed partial class DynamoEndpoint
     private static Permit PermitOf(DynamoOperation? operation)
         => Rights.Find(operation?.Name ?? "") ?? Permit.Unlisted(operation?.Name ?? "Unknown");
 
-    private Outcome<RequestAccess> Admit(HttpContext context, Permit permit, in SignatureClaim? claim, RequestBody body)
-        => Gate?.Admit(context, permit, claim, body) ?? new RequestAccess(permit, context);
+    private Outcome<RequestAccess> Admit(RequestView request, Permit permit, in SignatureClaim? claim, RequestBody body)
+        => Gate?.Admit(request, permit, claim, body) ?? new RequestAccess(permit, request);
 
     /// <summary>
     /// Whether this is a presigned STS request. Unless authentication is on, the host must be localhost or an IP
@@ -70,9 +70,10 @@ public sealed partial class DynamoEndpoint
             Scope = PermitScope.Open,
             Category = AuditCategory.Read,
         };
+        HttpContextView request = new(context);
         SignatureClaim? claim =
-            Gate is { Mode: not AuthMode.Off } ? Gate.Inspect(context.Request, protocol) : default(SignatureClaim?);
-        Outcome<RequestAccess> access = Admit(context, permit, claim, exchange.Body);
+            Gate is { Mode: not AuthMode.Off } ? Gate.Inspect(request, protocol) : default(SignatureClaim?);
+        Outcome<RequestAccess> access = Admit(request, permit, claim, exchange.Body);
         Outcome<string> result;
         if (access.Error is { } rejection)
         {

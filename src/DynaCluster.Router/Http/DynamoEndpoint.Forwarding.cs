@@ -3,6 +3,7 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Forwarding;
 using DynaCluster.Router.Identity;
+using DynaCluster.Router.Requests;
 using Microsoft.AspNetCore.Http;
 
 namespace DynaCluster.Router.Http;
@@ -29,9 +30,10 @@ public sealed partial class DynamoEndpoint
         }
 
         // STS and IAM have no target, and STS stores nothing.
-        string target = TargetOf(request);
+        HttpContextView view = new(context);
+        string target = TargetOf(view).ToString();
         QueryProtocol? protocol = target.Length > 0 ? null
-            : SignatureFields.Of(request).Scope.Contains("/iam/", StringComparison.Ordinal) ? QueryProtocol.Iam
+            : SignatureFields.Of(view).Scope.Contains("/iam/", StringComparison.Ordinal) ? QueryProtocol.Iam
             : QueryProtocol.Sts;
         bool isRead = protocol == QueryProtocol.Sts || PermitOf(_operations.Find(target)).IsReadOnly;
         ApiError? error = await forwarder.ForwardAsync(context, region, isRead, isSmall);

@@ -14,6 +14,7 @@ using DynaCluster.Router.Tables;
 using DynaCluster.Telemetry.Audit;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.ObjectPool;
+using Microsoft.Net.Http.Headers;
 
 namespace DynaCluster.Router.Http;
 
@@ -96,9 +97,10 @@ public sealed partial class DynamoEndpoint
         bool reusable = false;
         try
         {
-            await (Forwarder?.FindTarget(context) is { } region
+            HttpContextView view = new(context);
+            await (Forwarder?.FindTarget(view) is { } region
                 ? ForwardAsync(context, exchange, Forwarder, region)
-                : HandlePostAsync(context, exchange));
+                : HandlePostAsync(context, view, exchange));
             reusable = true;
         }
         catch (BadHttpRequestException badRequest)
@@ -128,32 +130,19 @@ public sealed partial class DynamoEndpoint
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
-    private async ValueTask HandlePostAsync(HttpContext context, Exchange exchange)
+    private async ValueTask HandlePostAsync(HttpContext context, RequestView view, Exchange exchange)
     {
         HttpRequest request = context.Request;
         string? type = MediaType(request.ContentType)
-            ?? (FindOtherService(request) is { } other
-                && (other + "." == ScalingOperation.Prefix || TargetOf(request) == DescribeKeyOperation.Target)
+            ?? (FindOtherService(view) is { } other
+                && (other + "." == ScalingOperation.Prefix || TargetOf(view) is DescribeKeyOperation.Target)
                 ? OtherServicesType
                 : null);
-        AuthMode mode = Gate?.Mode ?? AuthMode.Off;
-        SignatureClaim? claim = mode == AuthMode.Off ? null : Gate?.Inspect(request, TargetOf(request));
-        ApiError? bodyError;
-        if (type is null && IsForm(request) && request.ContentLength > Limits.KeptBufferBytesMax)
-        {
-            bodyError = ApiErrors.FormTooLarge;
-        }
-        else if (mode == AuthMode.On && claim?.Error is { } signatureError && !BodyReader.IsSmall(request))
-        {
-            bodyError = request.ContentLength > Limits.RequestBodyBytesMax
-                ? ApiErrors.BodyTooLarge
-                : Gate?.Refuse(context, PermitOf(_operations.Find(TargetOf(request))), signatureError);
-        }
-        else
-        {
-            bodyError = await BodyReader.ReadAsync(request, exchange, isSigned: claim is not null);
-        }
-
+        SignatureClaim? claim = Inspect(view);
+        ApiError? bodyError = type is null && IsForm(request) && request.ContentLength > Limits.KeptBufferBytesMax
+            ? ApiErrors.FormTooLarge
+            : BodyReader.IsSmall(request) ? null : CheckBeforeLargeBody(view, claim, request.ContentLength);
+        bodyError ??= await BodyReader.ReadAsync(request, exchange, isSigned: claim is not null);
         if (bodyError is not null)
         {
             if (ReferenceEquals(bodyError, ApiErrors.LargeBodies))
@@ -172,7 +161,7 @@ public sealed partial class DynamoEndpoint
             return;
         }
 
-        if (type is null && FindOtherService(request) is { } service)
+        if (type is null && FindOtherService(view) is { } service)
         {
             context.Response.ContentType = OtherServicesType;
             await RespondAsync(context, exchange, ApiErrors.ServiceNotSupported(service));
@@ -186,7 +175,7 @@ public sealed partial class DynamoEndpoint
         }
 
         context.Response.ContentType = type ?? AmzJsonType;
-        await RespondAsync(context, exchange, await ExecuteAsync(context, exchange, claim));
+        await RespondAsync(context, exchange, await ExecuteAsync(view, exchange, claim));
     }
 
     /// <summary>Rejects a request whose body was not read completely.</summary>
@@ -223,10 +212,22 @@ public sealed partial class DynamoEndpoint
         return SendAsync(context, error?.Status ?? StatusCodes.Status200OK, exchange);
     }
 
+    /// <returns>Null if signatures are not checked.</returns>
+    private SignatureClaim? Inspect(RequestView request)
+        => Gate is { Mode: not AuthMode.Off } ? Gate.Inspect(request, TargetOf(request)) : default(SignatureClaim?);
+
+    /// <summary>A stranger must not make the node hold a body that is not small.</summary>
+    /// <returns>Null if the body is to be read.</returns>
+    private ApiError? CheckBeforeLargeBody(RequestView request, in SignatureClaim? claim, long? length)
+        => length > Limits.RequestBodyBytesMax ? ApiErrors.BodyTooLarge
+            : Gate is { Mode: AuthMode.On } && claim?.Error is { } error
+                ? Gate.Refuse(request, PermitOf(_operations.Find(TargetOf(request))), error)
+            : null;
+
     /// <param name="claim">The request's signature; null if signatures are not checked.</param>
-    private ValueTask<ApiError?> ExecuteAsync(HttpContext context, Exchange exchange, in SignatureClaim? claim)
+    private ValueTask<ApiError?> ExecuteAsync(RequestView request, Exchange exchange, in SignatureClaim? claim)
     {
-        DynamoOperation? operation = _operations.Find(TargetOf(context.Request));
+        DynamoOperation? operation = _operations.Find(TargetOf(request));
         if (!JsonText.IsEncodedRight(exchange.Body.Span))
         {
             return new(ApiErrors.MalformedJson);
@@ -240,47 +241,43 @@ public sealed partial class DynamoEndpoint
 
         Permit permit = PermitOf(operation);
         if (permit.Category == AuditCategory.Change
-            && SignedRegion.FindOther(context.Request, _catalog.Current) is { } other)
+            && SignedRegion.FindOther(request, _catalog.Current) is { } other)
         {
             _failures.AddOtherRegion(permit.Operation, other.Name);
         }
 
-        Outcome<RequestAccess> access = Admit(context, permit, claim, exchange.Body);
+        Outcome<RequestAccess> access = Admit(request, permit, claim, exchange.Body);
         if (access.Error is not null)
         {
             bool isMalformed = exchange.Body.Length > 0 && !JsonText.IsWellFormed(exchange.Body.Span);
             return new(isMalformed ? ApiErrors.MalformedJson : access.Error);
         }
 
-        exchange.Body.Host = context.Request.Host.Value ?? "";
+        exchange.Body.Host = request.Host;
         exchange.Response.MustAnswer = !operation.IsRead;
         return _pipeline.RunAsync(
             new HttpCall(operation, exchange), access.Value, exchange.Begin(_options.RequestDeadline));
     }
 
     /// <summary>Returns X-Amz-Target. A presigned request has it in the query string, all of which is signed.</summary>
-    private static string TargetOf(HttpRequest request)
-        => (string?)request.Headers[SigV4Verifier.TargetName] ?? request.Query[SigV4Verifier.TargetName].ToString();
+    private static ReadOnlySpan<char> TargetOf(RequestView request)
+        => request.Find(SigV4Verifier.TargetName) is { } target
+            ? target.Span
+            : request.Query[SigV4Verifier.TargetName].ToString();
 
     /// <summary>The service of a request that an SDK meant for Application Auto Scaling, KMS or the like.</summary>
-    private static string? FindOtherService(HttpRequest request)
+    private static string? FindOtherService(RequestView request)
     {
-        string target = TargetOf(request);
-        return request.ContentType?.StartsWith(OtherServicesType, StringComparison.OrdinalIgnoreCase) == true
+        ReadOnlySpan<char> target = TargetOf(request);
+        return request[HeaderNames.ContentType].StartsWith(OtherServicesType, StringComparison.OrdinalIgnoreCase)
             && target.LastIndexOf('.') is > 0 and <= ServiceNameLengthMax and var end
             && !target.StartsWith("DynamoDB", StringComparison.Ordinal)
-            ? target[..end]
+            ? target[..end].ToString()
             : null;
     }
 
-    private static string? MediaType(string? contentType)
+    private static string? MediaType(ReadOnlySpan<char> type)
     {
-        if (contentType is null)
-        {
-            return null;
-        }
-
-        ReadOnlySpan<char> type = contentType;
         int parameters = type.IndexOf(';');
         type = (parameters < 0 ? type : type[..parameters]).Trim();
         if (type.Equals(AmzJsonType, StringComparison.OrdinalIgnoreCase))

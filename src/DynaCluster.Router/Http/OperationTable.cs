@@ -12,7 +12,7 @@ public sealed class OperationTable
     private const string Prefix = "DynamoDB_20120810.";
     private const string StreamsPrefix = "DynamoDBStreams_20120810.";
 
-    private readonly FrozenDictionary<string, DynamoOperation> _byTarget;
+    private readonly FrozenDictionary<string, DynamoOperation>.AlternateLookup<ReadOnlySpan<char>> _byTarget;
     private readonly Dictionary<Type, DynamoOperation> _byType = [];
     private readonly FrozenDictionary<Type, DynamoOperation> _byResponse;
 
@@ -33,7 +33,7 @@ public sealed class OperationTable
         }
 
         Operators = operators;
-        _byTarget = byTarget.ToFrozenDictionary(StringComparer.Ordinal);
+        _byTarget = byTarget.ToFrozenDictionary(StringComparer.Ordinal).GetAlternateLookup<ReadOnlySpan<char>>();
 
         // Operations that share a type of response have no gRPC method.
         _byResponse = _byType.Values.Where(static one => one.ResponseType is not null)
@@ -44,7 +44,7 @@ public sealed class OperationTable
     /// <summary>Null if the HTTP API has no operator methods.</summary>
     internal OperatorBridge? Operators { get; }
 
-    internal IEnumerable<string> Targets => _byTarget.Keys;
+    internal IEnumerable<string> Targets => _byTarget.Dictionary.Keys;
 
     public static OperationTable Of(RouterContext context, OperatorBridge? operators = null)
         => new(TableOperations.All(context).Concat(ItemOperations.All(context))
@@ -52,7 +52,8 @@ public sealed class OperationTable
             .Concat(ScalingOperation.All(context)), operators);
 
     /// <summary>Returns the operation for a target; null if there is none.</summary>
-    public DynamoOperation? Find(string target) => _byTarget.GetValueOrDefault(target);
+    public DynamoOperation? Find(ReadOnlySpan<char> target)
+        => _byTarget.TryGetValue(target, out DynamoOperation? operation) ? operation : null;
 
     /// <summary>
     /// Returns an operation by its type, for callers such as the gRPC and DAX APIs. The operation must be in the table.

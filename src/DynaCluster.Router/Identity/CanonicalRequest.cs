@@ -1,9 +1,7 @@
 using System.Buffers;
 using System.Security.Cryptography;
 using System.Text;
-using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Http.Features;
-using Microsoft.Extensions.Primitives;
+using DynaCluster.Router.Requests;
 
 namespace DynaCluster.Router.Identity;
 
@@ -30,19 +28,20 @@ internal sealed class CanonicalRequest
     }
 
     /// <param name="payload">The hash of the body in hex, or the word that stands for it.</param>
+    /// <param name="connection">Replaces the value of the Connection header, unless it is null.</param>
     /// <returns>Valid until the next call.</returns>
     public ReadOnlySpan<byte> StringToSign(
-        IHttpRequestFeature request, in SignatureClaim claim, Signer signer, ReadOnlySpan<byte> payload)
+        RequestView request, in SignatureClaim claim, Signer signer, ReadOnlySpan<byte> payload, string? connection)
     {
         _text.ResetWrittenCount();
         Add([], request is { Method: "POST", RawTarget: "/" }
             ? "POST\n/\n"
             : $"{request.Method}\n{PathOf(request.RawTarget)}\n" + QueryOf(request.QueryString, claim));
-        IHeaderDictionary headers = request.Headers;
         foreach ((string name, byte[] before) in signer.Headers)
         {
-            StringValues values = ReferenceEquals(name, claim.TimeHeader) ? claim.Time : headers[name];
-            Add(before, values.Count == 1 ? Trimmed(values[0]) : string.Join(',', values.Select(Trimmed)));
+            Add(before, Trimmed(ReferenceEquals(name, claim.TimeHeader) ? claim.Time
+                : connection is not null && name == "connection" ? connection
+                : request.FindSigned(name)));
         }
 
         Add(signer.BehindHeaders);
@@ -57,10 +56,10 @@ internal sealed class CanonicalRequest
         return _text.WrittenSpan;
     }
 
-    private static string Trimmed(string? value)
-        => value is not null && value.AsSpan().ContainsAny(' ', '\t')
-            ? string.Join(' ', value.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries))
-            : value ?? "";
+    private static ReadOnlySpan<char> Trimmed(ReadOnlySpan<char> value)
+        => value is [' ', ..] or [.., ' '] || value.Contains('\t') || value.Contains("  ", StringComparison.Ordinal)
+            ? string.Join(' ', value.ToString().Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries))
+            : value;
 
     /// <summary>Without empty and relative segments, and escaped once more than it came.</summary>
     private static string PathOf(string target)
@@ -97,7 +96,7 @@ internal sealed class CanonicalRequest
 
     private static string Escaped(string text) => Uri.EscapeDataString(Uri.UnescapeDataString(text.Replace('+', ' ')));
 
-    private void Add(ReadOnlySpan<byte> bytes, string text = "")
+    private void Add(ReadOnlySpan<byte> bytes, ReadOnlySpan<char> text = default)
     {
         const int bytesOfCharacterMax = 3;
         Span<byte> room = _text.GetSpan(bytes.Length + (bytesOfCharacterMax * text.Length));

@@ -55,11 +55,12 @@ public sealed class Gatekeeper(AccessState state, RouterOptions options)
             return null;
         }
 
-        bool isGuarded = permit.IsAboutSecrets && (isOnHttpPort || !Loopback.Is(context.Connection.RemoteIpAddress));
+        HttpContextView request = new(context);
+        bool isGuarded = permit.IsAboutSecrets && (isOnHttpPort || !Loopback.Is(request.Source));
         Outcome<Caller>? caller = Mode == AuthMode.Off && !isGuarded ? default(Outcome<Caller>?)
-            : isConfidential ? VerifyCall(context.Request)
+            : isConfidential ? VerifyCall(context.Request, request)
             : (Outcome<Caller>)ApiErrors.SignedInClearText;
-        Outcome<RequestAccess> access = Admit(context, permit, caller, isGuarded || Mode == AuthMode.On);
+        Outcome<RequestAccess> access = Admit(request, permit, caller, isGuarded || Mode == AuthMode.On);
         if (access.Error is null)
         {
             context.Features.Set(access.Value);
@@ -73,49 +74,50 @@ public sealed class Gatekeeper(AccessState state, RouterOptions options)
     /// <param name="peer">Has the connection's latest <see cref="ConnectionSignature"/> as a feature.</param>
     internal Outcome<RequestAccess> AdmitDax(HttpContext peer, Permit permit, bool isConfidential)
     {
+        ConnectionSignature? signature = peer.Features.Get<ConnectionSignature>();
         Outcome<Caller>? caller = Mode == AuthMode.Off ? default(Outcome<Caller>?)
-            : isConfidential ? VerifyConnection(peer.Features.Get<ConnectionSignature>())
+            : isConfidential ? VerifyConnection(signature)
             : (Outcome<Caller>)ApiErrors.DaxInClearText;
-        return Admit(peer, permit, caller, Mode == AuthMode.On);
+        return Admit(new HttpContextView(peer), permit, caller, Mode == AuthMode.On, signature?.KeyId);
     }
 
     /// <summary>Admits an HTTP request whose body has been read.</summary>
     /// <param name="claim">Null if authentication is off.</param>
     internal Outcome<RequestAccess> Admit(
-        HttpContext context, Permit permit, in SignatureClaim? claim, RequestBody body)
+        RequestView request, Permit permit, in SignatureClaim? claim, RequestBody body)
     {
         if (permit.IsUnsigned)
         {
-            bool isExposed = Mode != AuthMode.Off && !IsLocal(context) && !RequestAccess.IsSecureTransport(context);
+            bool isExposed = Mode != AuthMode.Off && !IsLocal(request) && !request.IsSecure;
             return Admit(
-                context, permit, isExposed ? (Outcome<Caller>)ApiErrors.WebIdentityNeedsTls : default(Outcome<Caller>?),
+                request, permit, isExposed ? (Outcome<Caller>)ApiErrors.WebIdentityNeedsTls : default(Outcome<Caller>?),
                 Mode == AuthMode.On);
         }
 
         Outcome<Caller>? caller = claim is not { } signed ? default(Outcome<Caller>?)
-            : Verify(context.Request, signed, body) is { } error ? error
+            : Verify(request, signed, body) is { } error ? error
             : (Outcome<Caller>)signed.Signer!.Caller; // it has signed
-        return permit.IsAboutSecrets && CheckAccessManagement(context, permit) is { } rejection
-            ? Admit(context, permit, (Outcome<Caller>)rejection, isEnforced: true)
-            : Admit(context, permit, caller, Mode == AuthMode.On);
+        return permit.IsAboutSecrets && CheckAccessManagement(request, permit) is { } rejection
+            ? Admit(request, permit, (Outcome<Caller>)rejection, isEnforced: true)
+            : Admit(request, permit, caller, Mode == AuthMode.On);
     }
 
     /// <summary>Reports a request that is rejected before its body is read.</summary>
-    internal ApiError? Refuse(HttpContext context, Permit permit, ApiError error)
-        => Admit(context, permit, (Outcome<Caller>)error, Mode == AuthMode.On).Error;
+    internal ApiError? Refuse(RequestView request, Permit permit, ApiError error)
+        => Admit(request, permit, (Outcome<Caller>)error, Mode == AuthMode.On).Error;
 
     /// <summary>All that can be judged before the body is read.</summary>
-    internal SignatureClaim Inspect(HttpRequest request, string target)
+    internal SignatureClaim Inspect(RequestView request, ReadOnlySpan<char> target)
         => (target.StartsWith(Rights.OperatorPrefix, StringComparison.Ordinal) ? _calls
             : target.StartsWith(ScalingOperation.Prefix, StringComparison.Ordinal) ? _scaling
-            : target == DescribeKeyOperation.Target ? _kms
+            : target is DescribeKeyOperation.Target ? _kms
             : _dynamo).Inspect(request, Keys);
 
-    internal SignatureClaim Inspect(HttpRequest request, QueryProtocol service)
+    internal SignatureClaim Inspect(RequestView request, QueryProtocol service)
         => (service == QueryProtocol.Iam ? _iam : _sts).Inspect(request, Keys);
 
     /// <summary>Null: the claim's key has signed this request with this body.</summary>
-    private static ApiError? Verify(HttpRequest request, in SignatureClaim claim, RequestBody body)
+    private static ApiError? Verify(RequestView request, in SignatureClaim claim, RequestBody body)
     {
         if (claim.Signer is null || body.SentHash is not null)
         {
@@ -128,15 +130,17 @@ public sealed class Gatekeeper(AccessState state, RouterOptions options)
     }
 
     /// <param name="caller">Null if nobody is asked for credentials.</param>
-    private Outcome<RequestAccess> Admit(HttpContext context, Permit permit, Outcome<Caller>? caller, bool isEnforced)
+    /// <param name="connectionKeyId">The key with which a DAX connection was signed.</param>
+    private Outcome<RequestAccess> Admit(
+        RequestView request, Permit permit, Outcome<Caller>? caller, bool isEnforced, string? connectionKeyId = null)
     {
         RequestAccess Create(Caller? proven)
-            => new(permit, context) { State = state, Audit = Audit, Caller = proven, IsEnforced = isEnforced };
-        if ((caller?.Error ?? CheckOperator(caller?.Value, context)) is { } unproven)
+            => new(permit, request) { State = state, Audit = Audit, Caller = proven, IsEnforced = isEnforced };
+        if ((caller?.Error ?? CheckOperator(caller?.Value, request)) is { } unproven)
         {
             RequestAccess stranger = Create(null);
             ApiError? refusal = stranger.Reject(unproven);
-            stranger.Report(refusal, ClaimedKeyOf(context.Request));
+            stranger.Report(refusal, ClaimedKeyOf(request, connectionKeyId));
             return refusal is null ? Create(null) : refusal;
         }
 
@@ -158,33 +162,32 @@ public sealed class Gatekeeper(AccessState state, RouterOptions options)
         return access;
     }
 
-    private ApiError? CheckAccessManagement(HttpContext context, Permit permit) => Mode == AuthMode.On
-        ? (IsLocal(context) || RequestAccess.IsSecureTransport(context) ? null : ApiErrors.AccessManagementNeedsTls)
-        : IsLocal(context) && permit.IsReadOnly ? null
+    private ApiError? CheckAccessManagement(RequestView request, Permit permit) => Mode == AuthMode.On
+        ? (IsLocal(request) || request.IsSecure ? null : ApiErrors.AccessManagementNeedsTls)
+        : IsLocal(request) && permit.IsReadOnly ? null
         : Mode == AuthMode.Off && options.IsEphemeral && permit.Service == "iam" ? null
         : ApiErrors.AccessManagementNeedsAuthentication;
 
     /// <summary>Stricter than for gRPC, because web pages and proxies make strangers' HTTP requests look local.
     /// </summary>
-    private static bool IsLocal(HttpContext context) => Loopback.Is(context.Connection.RemoteIpAddress)
-        && context.Features.Get<ForwardedCaller>() is null && context.Features.Get<TrustedProxy>() is null
-        && !Array.Exists(s_proxyHeaders, context.Request.Headers.ContainsKey);
+    private static bool IsLocal(RequestView request) => Loopback.Is(request.Source)
+        && request is { IsForwarded: false, IsFromTrustedProxy: false }
+        && !Array.Exists(s_proxyHeaders, header => request.Find(header) is not null);
 
-    private static bool IsFromThisMachine(HttpContext context)
-        => context.Features.Get<ForwardedCaller>() is null && context.Connection.RemoteIpAddress is { } source
-            && (Loopback.Is(source) || source.Equals(context.Connection.LocalIpAddress));
+    private static bool IsFromThisMachine(RequestView request)
+        => request is { IsForwarded: false, Source: { } source }
+            && (Loopback.Is(source) || source.Equals(request.LocalAddress));
 
-    private ApiError? CheckOperator(Caller? caller, HttpContext context)
-        => state.IsOperatorLocal && caller?.KeyId == state.Operator.KeyId && !IsFromThisMachine(context)
+    private ApiError? CheckOperator(Caller? caller, RequestView request)
+        => state.IsOperatorLocal && caller?.KeyId == state.Operator.KeyId && !IsFromThisMachine(request)
             ? ApiErrors.UnknownKey
             : null;
 
     /// <summary>A client may have swapped its key id and secret, so an unknown id that could be a secret, or
     /// that a slash of the secret has cut short, is never reported in full.</summary>
-    private string ClaimedKeyOf(HttpRequest request)
+    private string ClaimedKeyOf(RequestView request, string? ofConnection)
     {
         SignatureFields fields = SignatureFields.Of(request);
-        string? ofConnection = request.HttpContext.Features.Get<ConnectionSignature>()?.KeyId;
         string id = ofConnection ?? fields.KeyId.ToString();
         bool isNoSecret = id.Length < Limits.SecretLengthMin
             || (id.Length == UsualKeyIdLength
@@ -219,19 +222,19 @@ public sealed class Gatekeeper(AccessState state, RouterOptions options)
         return signer.Caller;
     }
 
-    private Outcome<Caller> VerifyCall(HttpRequest request)
+    private Outcome<Caller> VerifyCall(HttpRequest request, RequestView view)
     {
         AccessKeys keys = Keys;
         string header = request.Headers.Authorization.ToString();
         if (keys.Verified.TryGetValue(header, out VerifiedCall? known) && known.Path == request.Path.Value
             && state.Time.GetUtcNow() <= known.Ends
-            && (known.Caller.Session is null || SigV4Verifier.TokenOf(request) == known.Token))
+            && (known.Caller.Session is null || SigV4Verifier.TokenOf(view).SequenceEqual(known.Token)))
         {
             return known.Caller;
         }
 
-        SignatureClaim claim = _calls.Inspect(request, keys);
-        if (SigV4Verifier.Verify(request, claim, Encoding.ASCII.GetBytes(SigV4.UnsignedPayload)) is { } error)
+        SignatureClaim claim = _calls.Inspect(view, keys);
+        if (SigV4Verifier.Verify(view, claim, Encoding.ASCII.GetBytes(SigV4.UnsignedPayload)) is { } error)
         {
             return error;
         }

@@ -5,8 +5,8 @@ using System.Text;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol.Security;
-using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Http.Features;
+using DynaCluster.Router.Requests;
+using Microsoft.Net.Http.Headers;
 
 namespace DynaCluster.Router.Identity;
 
@@ -26,40 +26,39 @@ internal sealed class SigV4Verifier(string region, string service, TimeProvider 
     private volatile Tuple<string, DateTimeOffset>? _lastTime;
 
     /// <summary>All that can be judged before the body is read.</summary>
-    public SignatureClaim Inspect(HttpRequest request, AccessKeys keys)
+    public SignatureClaim Inspect(RequestView request, AccessKeys keys)
     {
         // Of an SDK's headers only the time and the signature at the end change.
-        IHeaderDictionary headers = request.Headers;
-        string header = headers.Authorization.ToString();
+        ReadOnlyMemory<char> header = request.Find(HeaderNames.Authorization).GetValueOrDefault();
         int end = Math.Max(0, header.Length - CanonicalRequest.HexLength);
-        string said = headers[SignatureFields.TimeName].ToString();
-        return keys.Signers.TryGetValue(header.AsSpan(0, end), out Signer? known) && !request.QueryString.HasValue
+        ReadOnlySpan<char> sentTime = request[SignatureFields.TimeName];
+        string said = _lastTime is { Item1: var last } && sentTime.SequenceEqual(last) ? last : sentTime.ToString();
+        return keys.Signers.TryGetValue(header.Span[..end], out Signer? known) && request.QueryString.Length == 0
             && CheckTime(said, Limits.SignatureSkewMax, out DateTimeOffset ends) is null
             && CheckScope(known.Scope, said) is null
-            ? ClaimOf(new(known, header.AsMemory(end), said, ends) { TimeHeader = SignatureFields.TimeName })
-            : InspectAnew(request, keys, header.AsSpan(0, end));
+            ? ClaimOf(new(known, header[end..], said, ends) { TimeHeader = SignatureFields.TimeName })
+            : InspectAnew(request, keys, header.Span[..end]);
     }
 
     /// <param name="payload">The hash of the body as it came, in hex; never what the request says of it.</param>
     /// <returns>Null: the claim's signer has signed this request.</returns>
-    public static ApiError? Verify(HttpRequest request, in SignatureClaim claim, ReadOnlySpan<byte> payload)
+    public static ApiError? Verify(RequestView request, in SignatureClaim claim, ReadOnlySpan<byte> payload)
     {
         if (claim.Signer is not { } signer)
         {
             return claim.Error ?? ApiErrors.MissingSignature;
         }
 
-        var raw = (IHttpRequestFeature)request.HttpContext.Features[typeof(IHttpRequestFeature)]!; // each has it
         Span<byte> said = stackalloc byte[SHA256.HashSizeInBytes];
         if (Convert.FromHexString(claim.Signature.Span, said, out _, out int length) != OperationStatus.Done
-            || !(Matches(raw, claim, payload, said[..length])
-                || MatchesWithOtherConnectionCase(raw, claim, payload, said[..length])))
+            || !(Matches(request, claim, payload, said[..length])
+                || MatchesWithOtherConnectionCase(request, claim, payload, said[..length])))
         {
             return ApiErrors.WrongSignature;
         }
 
         // The signer may have been remembered from a request with another token, or with none.
-        return TokenOf(request) == signer.Token ? null : ApiErrors.UnknownKey;
+        return TokenOf(request).SequenceEqual(signer.Token) ? null : ApiErrors.UnknownKey;
     }
 
     /// <summary>A DAX client sends the string that it has signed, whose hash covers only a constant and the time.
@@ -90,57 +89,54 @@ internal sealed class SigV4Verifier(string region, string service, TimeProvider 
     }
 
     /// <returns>Empty if the request has no session token.</returns>
-    public static string TokenOf(HttpRequest request) => (string?)request.Headers[TokenName]
-        ?? (request.QueryString.HasValue ? request.Query[TokenName].ToString() : "");
+    public static ReadOnlySpan<char> TokenOf(RequestView request) => request.Find(TokenName) is { } token ? token.Span
+        : request.QueryString.Length > 0 ? request.Query[TokenName].ToString()
+        : "";
 
     private static bool Matches(
-        IHttpRequestFeature raw, in SignatureClaim claim, ReadOnlySpan<byte> payload, ReadOnlySpan<byte> said)
+        RequestView request, in SignatureClaim claim, ReadOnlySpan<byte> payload, ReadOnlySpan<byte> said,
+        string? connection = null)
     {
         Signer signer = claim.Signer!; // Verify has checked it
         Span<byte> right = stackalloc byte[SHA256.HashSizeInBytes];
-        signer.SigningKey.Hmac(CanonicalRequest.OfThread.StringToSign(raw, claim, signer, payload), right);
+        signer.SigningKey.Hmac(
+            CanonicalRequest.OfThread.StringToSign(request, claim, signer, payload, connection), right);
         return CryptographicOperations.FixedTimeEquals(said, right);
     }
 
     /// <summary>Kestrel replaces the well-known values of the Connection header with its own letter case, but a client
     /// signs the value that it sent. The usual spellings of the same value are tried in its place.</summary>
     private static bool MatchesWithOtherConnectionCase(
-        IHttpRequestFeature raw, in SignatureClaim claim, ReadOnlySpan<byte> payload, ReadOnlySpan<byte> said)
+        RequestView request, in SignatureClaim claim, ReadOnlySpan<byte> payload, ReadOnlySpan<byte> said)
     {
-        string received = raw.Headers.Connection.ToString();
         foreach (string spelling in s_connectionSpellings)
         {
-            if (spelling.Equals(received, StringComparison.OrdinalIgnoreCase))
+            if (request[HeaderNames.Connection].Equals(spelling, StringComparison.OrdinalIgnoreCase)
+                && Matches(request, claim, payload, said, spelling))
             {
-                raw.Headers.Connection = spelling;
-                bool matches = Matches(raw, claim, payload, said);
-                raw.Headers.Connection = received;
-                if (matches)
-                {
-                    return true;
-                }
+                return true;
             }
         }
 
         return false;
     }
 
-    private static ApiError? CheckHeaders(in SignatureFields said, HttpRequest request)
+    private static ApiError? CheckHeaders(in SignatureFields said, RequestView request)
         => !said.Signs("Host") ? ApiErrors.HeaderUnsigned("Host")
             : !said.Algorithm.Span.SequenceEqual(SigV4.Algorithm) ? ApiErrors.AlgorithmUnknown(said.Algorithm.Span)
             : said.Scope.Count('/') != 3 ? ApiErrors.CredentialMalformed(said.Credential.Span)
             : said.TimeHeader is { } date && !said.Signs(date) ? ApiErrors.HeaderUnsigned(date)
-            : !said.Signs(TargetName) && request.Headers.ContainsKey(TargetName) ? ApiErrors.HeaderUnsigned(TargetName)
+            : !said.Signs(TargetName) && request.Find(TargetName) is not null ? ApiErrors.HeaderUnsigned(TargetName)
             : null;
 
     /// <param name="start">The Authorization header without what would be a signature at its end.</param>
-    private SignatureClaim InspectAnew(HttpRequest request, AccessKeys keys, ReadOnlySpan<char> start)
+    private SignatureClaim InspectAnew(RequestView request, AccessKeys keys, ReadOnlySpan<char> start)
     {
         SignatureFields said = SignatureFields.Of(request);
         DateTimeOffset ends = default;
         ApiError? error = said.Error ?? CheckTime(said.Time, said.AgeMax, out ends) ?? CheckHeaders(said, request)
             ?? CheckScope(said.Scope, said.Time);
-        Outcome<AccessKey> key = error is null ? keys.Find(said.KeyId, TokenOf(request)) : error;
+        Outcome<AccessKey> key = error is null ? keys.Find(said.KeyId, TokenOf(request).ToString()) : error;
         if (key.Error is not null)
         {
             return key.Error;
@@ -149,7 +145,7 @@ internal sealed class SigV4Verifier(string region, string service, TimeProvider 
         // Only what follows from the start alone is remembered by it: else a stranger could spoil a client's entry.
         Signer signer = new(key.Value, said.Scope.ToString(), said.SignedHeaders.ToString());
         if (said.TimeHeader == SignatureFields.TimeName && said.Signs(TargetName) && start.EndsWith("Signature=")
-            && request.Headers.Authorization.ToString()[start.Length..].All(char.IsAsciiHexDigit))
+            && request[HeaderNames.Authorization][start.Length..].ToString().All(char.IsAsciiHexDigit))
         {
             AccessKeys.Remember(keys.Signers.Dictionary, start.ToString(), signer);
         }

@@ -2,7 +2,9 @@ using System.Globalization;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol.Security;
+using DynaCluster.Router.Requests;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Net.Http.Headers;
 
 namespace DynaCluster.Router.Identity;
 
@@ -46,13 +48,13 @@ internal struct SignatureFields
     /// <summary>day/region/service/aws4_request.</summary>
     public readonly ReadOnlySpan<char> Scope => Credential.Span[(Credential.Span.IndexOf('/') + 1)..].TrimEnd('/');
 
-    public static SignatureFields Of(HttpRequest request)
+    public static SignatureFields Of(RequestView request)
     {
         SignatureFields fields = new() { Time = "", AgeMax = Limits.SignatureSkewMax };
-        string header = request.Headers.Authorization.ToString();
-        ApiError? error = request.QueryString.HasValue && request.Query.ContainsKey(AlgorithmParameter)
+        string header = request.FindText(HeaderNames.Authorization) ?? "";
+        ApiError? error = request.QueryString.Length > 0 && request.Query.ContainsKey(AlgorithmParameter)
             ? header.Length > 0 ? ApiErrors.TwoSignatures : fields.Read(request.Query)
-            : header.StartsWith("AWS4-", StringComparison.Ordinal) ? fields.Read(header, request.Headers)
+            : header.StartsWith("AWS4-", StringComparison.Ordinal) ? fields.Read(header, request)
             : ApiErrors.MissingSignature;
         fields.Error = error;
         return fields;
@@ -75,7 +77,7 @@ internal struct SignatureFields
     private static ReadOnlyMemory<char>? ValueOf(ReadOnlyMemory<char> part, string name)
         => part.Span.StartsWith(name) ? part[name.Length..] : default(ReadOnlyMemory<char>?);
 
-    private ApiError? Read(string header, IHeaderDictionary headers)
+    private ApiError? Read(string header, RequestView request)
     {
         foreach (Range range in header.AsSpan().SplitAny(',', ' '))
         {
@@ -86,11 +88,11 @@ internal struct SignatureFields
             Signature = ValueOf(part, "Signature=") ?? Signature;
         }
 
-        (TimeHeader, Time) = (TimeName, headers[TimeName].ToString());
+        (TimeHeader, Time) = (TimeName, request.FindText(TimeName) ?? "");
         if (Time.Length == 0)
         {
-            (TimeHeader, Time) = ("Date", headers.Date.ToString());
-            if (Microsoft.Net.Http.Headers.HeaderUtilities.TryParseDate(Time, out DateTimeOffset date))
+            (TimeHeader, Time) = ("Date", request.FindText(HeaderNames.Date) ?? "");
+            if (HeaderUtilities.TryParseDate(Time, out DateTimeOffset date))
             {
                 Time = SigV4.TimeOf(date);
             }

@@ -21,7 +21,7 @@ public sealed partial class RequestAccess
     /// <summary>Whether the request calls the DynamoDB API and does not come from the console, whose reads say nothing
     /// about an application.</summary>
     internal bool IsOfApplication
-        => permit.Service == "dynamodb" && http?.Request.Headers.ContainsKey("X-DynaCluster-Console") != true;
+        => permit.Service == "dynamodb" && view?.Find("X-DynaCluster-Console") is null;
 
     internal RequestPart? LastPart => _lastPart;
 

@@ -119,7 +119,7 @@ public sealed partial class RequestAccess
             IsReadOnly = permit.IsReadOnly,
             SourceAddress = Source?.ToString(),
             Network = State?.DirectoryOf(State.Catalog.Current).NetworkOf(Source),
-            UserAgent = Shorten(http?.Request.Headers.UserAgent),
+            UserAgent = Shorten(view?.FindText("User-Agent")),
             RequestId = RequestId,
             ErrorCode = error?.Type == ApiErrors.AccessDeniedType ? "AccessDenied" : error?.Type,
 

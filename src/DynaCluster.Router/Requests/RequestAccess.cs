@@ -3,8 +3,6 @@ using DynaCluster.Placement.Identity;
 using DynaCluster.Policies.Vocabulary;
 using DynaCluster.Protocol;
 using DynaCluster.Telemetry.Audit;
-using Microsoft.AspNetCore.Connections.Features;
-using Microsoft.AspNetCore.Http;
 
 namespace DynaCluster.Router.Requests;
 
@@ -12,8 +10,8 @@ namespace DynaCluster.Router.Requests;
 /// One request on its way through the pipeline: who sent it and from where, and what it has been authorized for. It
 /// is never pooled, and must not be used after the request has ended.
 /// </summary>
-/// <param name="http">Null for work that the cluster does itself.</param>
-public sealed partial class RequestAccess(Permit permit, HttpContext? http = null)
+/// <param name="view">Null for work that the cluster does itself.</param>
+public sealed partial class RequestAccess(Permit permit, RequestView? view = null)
 {
     public Permit Permit => permit;
 
@@ -31,9 +29,9 @@ public sealed partial class RequestAccess(Permit permit, HttpContext? http = nul
     /// <summary>Null if it is unknown.</summary>
     public IPAddress? Source => Starter is { SourceAddress: [_, ..] address }
         ? IPAddress.Parse(address)
-        : AddressRange.Normalize(http?.Connection.RemoteIpAddress);
+        : AddressRange.Normalize(view?.Source);
 
-    public bool IsSecure => Starter?.IsSecure ?? (http is not null && IsSecureTransport(http));
+    public bool IsSecure => Starter?.IsSecure ?? view is { IsSecure: true };
 
     /// <summary>Identifies the request in the catalog's audit line and in the jobs that it starts.</summary>
     public RequestOrigin? Origin => State is null ? null : new RequestOrigin
@@ -51,11 +49,7 @@ public sealed partial class RequestAccess(Permit permit, HttpContext? http = nul
     /// <summary>The charges of the first table that the request has been admitted to.</summary>
     internal TableCharges? FirstCharges { get; set; }
 
-    private string RequestId => (string?)http?.Response.Headers["x-amzn-RequestId"] ?? http?.TraceIdentifier ?? "";
-
-    internal static bool IsSecureTransport(HttpContext request)
-        => request.Features.Get<ITlsHandshakeFeature>() is not null || request.Features.Get<TrustedProxy>() is not null
-            || request.Features.Get<ForwardedCaller>() is { IsSecure: true };
+    private string RequestId => view?.Id ?? "";
 }
 
 /// <summary>A feature of the requests that came through one of the --proxies, which terminate TLS.</summary>

@@ -82,7 +82,7 @@ public sealed class ForwardingTrustTests
         DefaultHttpContext call = new();
         call.Features.Set(between ? TrustedProxy.Instance : null);
         Assert.Equal(
-            expected, RequestAccess.IsSecureTransport(ForwardingCodec.Unwrap(call, new() { IsSecure = caller })));
+            expected, new HttpContextView(ForwardingCodec.Unwrap(call, new() { IsSecure = caller })).IsSecure);
     }
 
     [Theory]
@@ -99,7 +99,7 @@ public sealed class ForwardingTrustTests
         using RegionForwarder forwarder = new(bed.Router.Context, bed.Gate, static region => new(region, [], null));
         HttpContext caller = bed.Request(bed.Writer, scope: scope).HttpContext;
         caller = wasForwarded ? ForwardingCodec.Unwrap(caller, ForwardingCodec.Describe(caller)) : caller;
-        Assert.Equal(expected, forwarder.FindTarget(caller) is not null);
+        Assert.Equal(expected, forwarder.FindTarget(new HttpContextView(caller)) is not null);
     }
 
     [Theory]

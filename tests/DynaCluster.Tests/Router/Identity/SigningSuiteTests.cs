@@ -3,6 +3,7 @@ using System.Text;
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Router.Identity;
+using DynaCluster.Router.Requests;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Time.Testing;
@@ -67,10 +68,11 @@ public sealed class SigningSuiteTests
 
         SigV4Verifier verifier = new(
             "us-east-1", "service", new FakeTimeProvider(new(2015, 8, 30, 12, 36, 0, default)));
-        SignatureClaim claim = verifier.Inspect(request, new AccessKeys(bed.State));
+        HttpContextView view = new(request.HttpContext);
+        SignatureClaim claim = verifier.Inspect(view, new AccessKeys(bed.State));
         Assert.Null(claim.Error);
         byte[] payload = new byte[CanonicalRequest.HexLength];
         CanonicalRequest.Hash(Encoding.UTF8.GetBytes(parts[1]), payload);
-        return SigV4Verifier.Verify(request, claim, payload);
+        return SigV4Verifier.Verify(view, claim, payload);
     }
 }
