@@ -2,7 +2,6 @@ using System.IO.Compression;
 using System.IO.Pipelines;
 using DynaCluster.Model;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.Primitives;
 
 namespace DynaCluster.Router.Http;
 
@@ -11,7 +10,8 @@ namespace DynaCluster.Router.Http;
 /// </summary>
 internal static class ContentCoding
 {
-    private const string GZip = "gzip";
+    public const string GZip = "gzip";
+
     private const string Deflate = "deflate";
 
     /// <summary>Compression saves almost nothing on smaller responses.</summary>
@@ -29,44 +29,30 @@ internal static class ContentCoding
     /// Compresses a response if the client accepts gzip. Large responses are not compressed, because that would double
     /// their memory.
     /// </summary>
-    /// <returns>The body to send. If it was compressed, the Content-Encoding header has been set.</returns>
-    public static ReadOnlyMemory<byte> Encode(HttpContext context, ReadOnlyMemory<byte> body)
+    /// <returns>Null if the body is to be sent as it is.</returns>
+    public static byte[]? Encode(ReadOnlySpan<char> acceptEncoding, ReadOnlySpan<byte> body)
     {
-        if (body.Length is < CompressedBytesMin or > Limits.KeptBufferBytesMax
-            || !Accepts(context.Request.Headers.AcceptEncoding))
+        if (body.Length is < CompressedBytesMin or > Limits.KeptBufferBytesMax || !Accepts(acceptEncoding))
         {
-            return body;
+            return null;
         }
 
         using MemoryStream compressed = new(body.Length / 2);
         using (GZipStream stream = new(compressed, CompressionLevel.Fastest, leaveOpen: true))
         {
-            stream.Write(body.Span);
+            stream.Write(body);
         }
 
-        context.Response.Headers.ContentEncoding = GZip;
         return compressed.ToArray();
     }
 
     private static string? CodingOf(HttpRequest request)
         => request.Headers.ContentEncoding is [{ } coding] ? coding.Trim().ToLowerInvariant() : null;
 
-    private static bool Accepts(StringValues codings)
-    {
-        foreach (string? line in codings)
-        {
-            foreach (string coding in (line ?? "").Split(','))
-            {
-                string[] parts = coding.Split(';', StringSplitOptions.TrimEntries);
-                if (parts[0].Equals(GZip, StringComparison.OrdinalIgnoreCase) && !Array.Exists(parts, IsZeroWeight))
-                {
-                    return true;
-                }
-            }
-        }
-
-        return false;
-    }
+    private static bool Accepts(ReadOnlySpan<char> codings)
+        => codings.Contains(GZip, StringComparison.OrdinalIgnoreCase) && codings.ToString().Split(',').Any(
+            static coding => coding.Split(';', StringSplitOptions.TrimEntries) is var parts
+                && parts[0].Equals(GZip, StringComparison.OrdinalIgnoreCase) && !Array.Exists(parts, IsZeroWeight));
 
     /// <summary>A weight of zero rejects a coding. It may have decimals, as in <c>q=0.000</c>.</summary>
     private static bool IsZeroWeight(string parameter)

@@ -8,6 +8,7 @@ using DynaCluster.Router.Json;
 using DynaCluster.Router.Requests;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
+using Microsoft.Net.Http.Headers;
 
 namespace DynaCluster.Router.Http;
 
@@ -19,23 +20,44 @@ public sealed partial class DynamoEndpoint
     private const string ExposedHeaders =
         "x-amzn-RequestId,x-amzn-ErrorType,x-amz-request-id,x-amz-id-2,x-amzn-ErrorMessage,Date";
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
-    private static async ValueTask SendAsync(HttpContext context, int status, Exchange exchange)
+    /// <summary>Completes the exchange's response, and releases the request's body.</summary>
+    /// <param name="error">Null if the operation has written its result.</param>
+    private static PlainResponse Finish(RequestView request, Exchange exchange, ApiError? error, string? contentType)
     {
-        HttpResponse response = context.Response;
         ResponseWriter writer = exchange.Response;
+        if (error is not null)
+        {
+            // Errors bypass the memory limit. They are short, unless they include the item that failed a condition.
+            writer.MustAnswer = true;
+            ErrorBody.Write(error, writer);
+        }
+
         if (writer.Written.IsEmpty && !writer.HasNoBody)
         {
             writer.Json.WriteStartObject();
             writer.Json.WriteEndObject();
         }
 
-        ReadOnlyMemory<byte> body = ContentCoding.Encode(context, writer.Written);
-        response.StatusCode = status;
-        response.ContentLength = body.Length;
-        response.Headers["x-amz-crc32"] = Crc32.HashToUInt32(body.Span).ToString(CultureInfo.InvariantCulture);
+        byte[]? compressed = ContentCoding.Encode(request[HeaderNames.AcceptEncoding], writer.Written.Span);
         exchange.Body.Reset(Limits.KeptBufferBytesMax); // a slow client holds only its response's memory
-        if (writer.Capacity <= Limits.KeptBufferBytesMax)
+        ReadOnlyMemory<byte> body = compressed is null ? writer.Written : compressed;
+        return new(error?.Status ?? StatusCodes.Status200OK, contentType, body)
+        {
+            IsCompressed = compressed is not null,
+        };
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    private static async ValueTask RespondAsync(HttpContext context, Exchange exchange, ApiError? error)
+    {
+        HttpResponse response = context.Response;
+        PlainResponse finished = Finish(new HttpContextView(context), exchange, error, response.ContentType);
+        ReadOnlyMemory<byte> body = finished.Body;
+        response.StatusCode = finished.Status;
+        response.ContentLength = body.Length;
+        response.Headers.ContentEncoding = finished.IsCompressed ? ContentCoding.GZip : null;
+        response.Headers["x-amz-crc32"] = Crc32.HashToUInt32(body.Span).ToString(CultureInfo.InvariantCulture);
+        if (exchange.Response.Capacity <= Limits.KeptBufferBytesMax)
         {
             await response.BodyWriter.WriteAsync(body);
             return;

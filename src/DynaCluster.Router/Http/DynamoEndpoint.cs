@@ -103,29 +103,52 @@ public sealed partial class DynamoEndpoint
                 : HandlePostAsync(context, view, exchange));
             reusable = true;
         }
-        catch (BadHttpRequestException badRequest)
-        {
-            await SendTextAsync(context, badRequest.StatusCode, "");
-        }
-        catch (Exception aborted) when (aborted is OperationCanceledException or IOException)
-        {
-            context.Abort(); // the client disconnected, or is sending too slowly
-        }
         catch (Exception failure)
         {
-            _failures.Add("An HTTP request", failure);
-            await SendTextAsync(context, StatusCodes.Status500InternalServerError, "");
-        }
-        finally
-        {
-            if (reusable)
+            if (StatusOf(failure) is { } status)
             {
-                _exchanges.Return(exchange);
+                await SendTextAsync(context, status, "");
             }
             else
             {
-                exchange.Dispose();
+                context.Abort();
             }
+        }
+        finally
+        {
+            Release(exchange, reusable);
+        }
+    }
+
+    /// <returns>Null if the client has disconnected or is too slow, and gets no response.</returns>
+    private int? StatusOf(Exception failure)
+    {
+        if (failure is OperationCanceledException or IOException)
+        {
+            return (failure as BadHttpRequestException)?.StatusCode;
+        }
+
+        _failures.Add("An HTTP request", failure);
+        return StatusCodes.Status500InternalServerError;
+    }
+
+    private void Release(Exchange exchange, bool reusable)
+    {
+        if (reusable)
+        {
+            _exchanges.Return(exchange);
+        }
+        else
+        {
+            exchange.Dispose();
+        }
+    }
+
+    private void NoteUnread(ApiError error)
+    {
+        if (ReferenceEquals(error, ApiErrors.LargeBodies))
+        {
+            _failures.AddLackOfMemory();
         }
     }
 
@@ -145,11 +168,7 @@ public sealed partial class DynamoEndpoint
         bodyError ??= await BodyReader.ReadAsync(request, exchange, isSigned: claim is not null);
         if (bodyError is not null)
         {
-            if (ReferenceEquals(bodyError, ApiErrors.LargeBodies))
-            {
-                _failures.AddLackOfMemory();
-            }
-
+            NoteUnread(bodyError);
             await RejectUnreadAsync(context, exchange, bodyError);
             return;
         }
@@ -198,18 +217,6 @@ public sealed partial class DynamoEndpoint
 
         await context.Response.BodyWriter.FlushAsync();
         await BodyReader.SkipAsync(context.Request, exchange.Begin(Limits.HttpBodyDuration));
-    }
-
-    private static ValueTask RespondAsync(HttpContext context, Exchange exchange, ApiError? error)
-    {
-        if (error is not null)
-        {
-            // Errors bypass the memory limit. They are short, unless they include the item that failed a condition.
-            exchange.Response.MustAnswer = true;
-            ErrorBody.Write(error, exchange.Response);
-        }
-
-        return SendAsync(context, error?.Status ?? StatusCodes.Status200OK, exchange);
     }
 
     /// <returns>Null if signatures are not checked.</returns>

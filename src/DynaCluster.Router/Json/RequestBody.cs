@@ -56,6 +56,14 @@ public sealed class RequestBody
         return true;
     }
 
+    /// <summary>Returns the memory for bytes that have been reserved, which the caller fills.</summary>
+    internal Memory<byte> Extend(int length)
+    {
+        Memory<byte> added = _buffer.AsMemory(Length, length);
+        Length += length;
+        return added;
+    }
+
     internal void Append(in ReadOnlySequence<byte> bytes)
     {
         int length = checked((int)bytes.Length);

@@ -7,6 +7,7 @@ using DynaCluster.Router.Http;
 using DynaCluster.Router.Requests;
 using DynaCluster.Router.Seeding;
 using DynaCluster.Server.Browser;
+using DynaCluster.Server.Listeners.Plain;
 using DynaCluster.Server.Options;
 using DynaCluster.Server.Security;
 
@@ -24,7 +25,12 @@ public static class DynamoListener
         CancellationToken stopping)
     {
         IPEndPoint[] addresses = [new(options.Bind, options.Port), .. LocalImitation.FindIPv6(options, logging)];
-        WebApplication app = HttpHost.BuildForRequests(addresses, logging, secrets.ForClients, shared);
+        IReadOnlyList<IPNetwork> proxies = options.Security.Proxies;
+
+        // Plain requests do not pass the middleware below, so a rule for "POST /" must also be in PlainService.
+        PlainService plain = new(
+            endpoint, proxies, options.HttpRequiresTls, options.StopDelay > TimeSpan.Zero ? stopping : default);
+        WebApplication app = HttpHost.BuildForRequests(addresses, logging, secrets.ForClients, shared, plain);
 
         // /readyz precedes all access checks: a probe has no credentials, and does not go through the proxies.
         app.Use((context, next) =>
@@ -42,11 +48,10 @@ public static class DynamoListener
             app.Use((context, next) => CloseIfStoppingAsync(context, next, stopping));
         }
 
-        IReadOnlyList<IPNetwork> proxies = options.Security.Proxies;
         if (options.HttpRequiresTls)
         {
             app.Use((context, next)
-                => TlsListener.IsEncrypted(context) || IsProxy(proxies, context.Connection.RemoteIpAddress)
+                => TlsListener.IsEncrypted(context) || ProxyChain.IsProxy(proxies, context.Connection.RemoteIpAddress)
                     ? next(context)
                     : endpoint.RejectAsync(context, ApiErrors.TlsRequired));
         }
@@ -55,9 +60,10 @@ public static class DynamoListener
         {
             app.Use((context, next) =>
             {
-                context.Features.Set(
-                    IsProxy(proxies, context.Connection.RemoteIpAddress) ? TrustedProxy.Instance : null);
-                context.Connection.RemoteIpAddress = SourceOf(context, proxies); // Kestrel sets it for each request
+                IPAddress? peer = context.Connection.RemoteIpAddress; // Kestrel sets it for each request
+                context.Features.Set(ProxyChain.IsProxy(proxies, peer) ? TrustedProxy.Instance : null);
+                context.Connection.RemoteIpAddress =
+                    ProxyChain.SourceOf(proxies, peer, context.Request.Headers[ProxyChain.Header]);
                 return next(context);
             });
         }
@@ -104,22 +110,4 @@ public static class DynamoListener
             : await reset.RunAsync(context.Request.QueryString.Value);
         await AdminListener.WriteAsync(context, status, text);
     }
-
-    /// <summary>Finds the client's address. Each proxy appends its peer to X-Forwarded-For, so the last address that is
-    /// not a trusted proxy is the client, which may have forged the earlier entries.</summary>
-    private static IPAddress? SourceOf(HttpContext context, IReadOnlyList<IPNetwork> proxies)
-    {
-        IPAddress? source = context.Connection.RemoteIpAddress;
-        string[] hops = context.Request.Headers.GetCommaSeparatedValues("X-Forwarded-For");
-        for (int i = hops.Length - 1; i >= 0 && IsProxy(proxies, source); i--)
-        {
-            source = IPEndPoint.TryParse(hops[i], out IPEndPoint? hop) ? hop.Address : null;
-        }
-
-        return source;
-    }
-
-    /// <summary>An IPv4-mapped IPv6 address is treated as IPv4.</summary>
-    private static bool IsProxy(IReadOnlyList<IPNetwork> proxies, IPAddress? address)
-        => address is not null && proxies.Any(network => network.Contains(address));
 }

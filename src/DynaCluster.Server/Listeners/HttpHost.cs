@@ -4,6 +4,7 @@ using System.Net.Security;
 using DynaCluster.Consensus.Ports;
 using DynaCluster.Model;
 using DynaCluster.Server.Listeners.Loops;
+using DynaCluster.Server.Listeners.Plain;
 using DynaCluster.Telemetry.Metrics;
 using DynaCluster.Telemetry.Traces;
 using Microsoft.AspNetCore.Connections;
@@ -26,9 +27,10 @@ public static class HttpHost
 
     /// <summary>Connections beyond that limit that have not closed yet. Further connections are rejected.</summary>
     private const int HttpConnectionsClosingMax = 1_000;
-    private const int HttpHeadersMax = 100;
 
-    private static readonly TimeSpan s_httpHeadersDuration = TimeSpan.FromSeconds(30);
+    internal const int HttpHeadersMax = 100;
+
+    internal static readonly TimeSpan HttpHeadersDuration = TimeSpan.FromSeconds(30);
 
     /// <summary>The part of <see cref="Limits.StopDuration"/> in which requests that have begun may end.</summary>
     public static readonly TimeSpan StopDrainDuration = TimeSpan.FromSeconds(4);
@@ -84,9 +86,10 @@ public static class HttpHost
     /// </summary>
     /// <param name="tls">Null for plaintext only. Otherwise the listener accepts both.</param>
     /// <param name="shared">Null if the port serves no gRPC calls.</param>
+    /// <param name="plain">Serves the plain requests on those loops; null to leave all requests to Kestrel.</param>
     public static WebApplication BuildForRequests(
         IPEndPoint[] addresses, ILoggerFactory logging, Func<string, SslServerAuthenticationOptions>? tls,
-        SharedPort? shared = null)
+        SharedPort? shared = null, PlainService? plain = null)
     {
         tls = tls is null || shared is null ? tls : WithHttp2(tls);
         if (!OperatingSystem.IsLinux())
@@ -98,8 +101,8 @@ public static class HttpHost
         WebApplicationBuilder builder = CreateKestrel(addresses, logging, listen =>
         {
             listen.Protocols = HttpProtocols.Http1;
-            HandshakeMetrics metrics =
-                new(new KestrelInstruments(listen.ApplicationServices.GetRequiredService<IMeterFactory>()));
+            IMeterFactory meters = listen.ApplicationServices.GetRequiredService<IMeterFactory>();
+            HandshakeMetrics metrics = new(new KestrelInstruments(meters));
             listen.Use(next => async connection =>
             {
                 if (tls is null || await ((LoopConnection)connection).TryAcceptTlsAsync(tls, metrics, log))
@@ -108,6 +111,7 @@ public static class HttpHost
                 }
             });
             shared?.Divert(listen);
+            listen.Use(next => plain?.Precede(next, meters.Create("DynaCluster.Server")) ?? next);
         });
         builder.Services.AddSingleton<IConnectionListenerFactory>(new LoopTransport(log));
         WebApplication listener = builder.Build();
@@ -194,7 +198,7 @@ public static class HttpHost
             kestrel.Limits.MaxRequestHeadersTotalSize = Limits.HttpHeadersBytesMax;
             kestrel.Limits.MaxRequestHeaderCount = HttpHeadersMax;
             kestrel.Limits.KeepAliveTimeout = Limits.HttpIdleDuration;
-            kestrel.Limits.RequestHeadersTimeout = s_httpHeadersDuration;
+            kestrel.Limits.RequestHeadersTimeout = HttpHeadersDuration;
             // The endpoint limits the body size itself, so that it can return DynamoDB's error.
             kestrel.Limits.MaxRequestBodySize = null;
             foreach (IPEndPoint address in addresses)

@@ -2,15 +2,15 @@ using static DynaCluster.Telemetry.Metrics.MetricKind;
 
 namespace DynaCluster.Telemetry.Metrics;
 
-/// <summary>The part of <see cref="MetricList"/> that describes versions, invariants, recovery points, rewinds and web
-/// identities.</summary>
+/// <summary>The part of <see cref="MetricList"/> that describes versions, invariants, recovery points, rewinds, web
+/// identities and connections.</summary>
 public static class OperationMetricList
 {
     public static IReadOnlyList<MetricDefinition> All
         =>
         [
             BuildInfo, RecoveryPointAge, RecoveryPointLimit, RewoundItems, TokenExchanges, KeyFetches, Patterns,
-            EvictedPatterns, InvariantViolations,
+            EvictedPatterns, InvariantViolations, HttpHandovers,
         ];
 
     public static MetricDefinition BuildInfo { get; } = new(
@@ -46,6 +46,11 @@ public static class OperationMetricList
     public static MetricDefinition EvictedPatterns { get; } = new(
         Counter, "dynacluster.patterns.evicted", "{pattern}",
         "Rare access patterns that this node has forgotten, because it had too many.");
+
+    public static MetricDefinition HttpHandovers { get; } = new(
+        Counter, "dynacluster.http.handovers", "{connection}",
+        "Connections of the HTTP API that have sent something other than an SDK's usual request, such as a health "
+            + "check or a chunked body. Their later requests take more CPU time.");
 
     public static MetricDefinition InvariantViolations { get; } = new(
         Counter, "dynacluster.invariant.violations", "{attempt}",

@@ -9,31 +9,38 @@ namespace DynaCluster.Server.Listeners.Loops;
 /// </summary>
 internal static class InlineRequests
 {
+    public const string TargetHeader = "X-Amz-Target";
+
     private const string Prefix = "DynamoDB_20120810.";
 
     public static Task RunAsync(HttpContext context, RequestDelegate next)
     {
         LoopStream stream = (LoopStream)context.Features[typeof(LoopStream)]!; // every LoopConnection has it
-        if (!IsSmall(context.Request))
+        HttpRequest request = context.Request;
+        if (request.Headers.ContentEncoding.Count > 0
+            || !IsSmall(request.ContentLength, request.Headers[TargetHeader].ToString()))
         {
             stream.RunsInline = false;
             return SocketThreads.IsCurrent ? RunOnPoolAsync(context, next) : next(context);
         }
 
-        // The client's next request is probably like this one. After a slow one, such as a Query that has skipped many
-        // deleted items, the next must not block the loop. After one that waited for a sequencer or another node, the
-        // next can share a log entry or a message with other requests that the thread pool runs at the same time.
         long begun = TimeProvider.System.GetTimestamp();
         Task running = next(context);
-        stream.RunsInline =
-            running.IsCompleted && TimeProvider.System.GetElapsedTime(begun) < Limits.InlineRequestDuration;
+        stream.RunsInline = WasQuick(running.IsCompleted, begun);
         return running;
     }
 
-    private static bool IsSmall(HttpRequest request)
-        => request.ContentLength <= Limits.InlineRequestBytesMax && request.Headers.ContentEncoding.Count == 0
-            && (string?)request.Headers["X-Amz-Target"] is Prefix + "GetItem" or Prefix + "Query" or Prefix + "PutItem"
-                or Prefix + "UpdateItem" or Prefix + "DeleteItem";
+    public static bool IsSmall(long? contentLength, ReadOnlySpan<char> target)
+        => contentLength <= Limits.InlineRequestBytesMax && target is Prefix + "GetItem" or Prefix + "Query"
+            or Prefix + "PutItem" or Prefix + "UpdateItem" or Prefix + "DeleteItem";
+
+    /// <summary>
+    /// The client's next request is probably like this one. After a slow one, such as a Query that has skipped many
+    /// deleted items, the next must not block the loop. After one that waited for a sequencer or another node, the next
+    /// can share a log entry or a message with other requests that the thread pool runs at the same time.
+    /// </summary>
+    public static bool WasQuick(bool isCompleted, long begun)
+        => isCompleted && TimeProvider.System.GetElapsedTime(begun) < Limits.InlineRequestDuration;
 
     private static async Task RunOnPoolAsync(HttpContext context, RequestDelegate next)
     {

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.IO.Pipelines;
 using System.Net.Security;
 using System.Net.Sockets;
@@ -29,8 +30,40 @@ internal sealed class LoopConnection : DefaultConnectionContext
         (LocalEndPoint, RemoteEndPoint, socket.NoDelay) = (socket.LocalEndPoint, socket.RemoteEndPoint, true);
         _stream = SocketLoop.Next().Add(socket);
         ConnectionClosed = CancellationToken.None; // the next read detects a disconnected client
-        Transport = new Pipes(_stream);
+        Transport = new Pipes(_stream, _stream);
         Features.Set(_stream);
+    }
+
+    public LoopStream Socket => _stream;
+
+    /// <summary>The socket, or TLS on it. Only one of it and the pipes may be in use.</summary>
+    public Stream Stream => _tls ?? (Stream)_stream;
+
+    public bool IsEncrypted => _tls is not null;
+
+    /// <summary>Takes the bytes that the input pipe has read ahead, for a reader of <see cref="Stream"/>.</summary>
+    public byte[] TakeBuffered()
+    {
+        if (!Transport.Input.TryRead(out ReadResult read))
+        {
+            return [];
+        }
+
+        byte[] buffered = read.Buffer.ToArray();
+        Transport.Input.AdvanceTo(read.Buffer.End);
+        return buffered;
+    }
+
+    /// <summary>Makes the input pipe begin with bytes that were read from <see cref="Stream"/>.</summary>
+    public void Replay(byte[] unread) => Transport = new Pipes(new ReplayStream(unread, Stream), Stream);
+
+    /// <summary>Labels the connection in Kestrel's metrics, unless it already has the label.</summary>
+    public void AddMetricTag(string name, string value)
+    {
+        if (Features.Get<IConnectionMetricsTagsFeature>()?.Tags is { } tags && !tags.Any(tag => tag.Key == name))
+        {
+            tags.Add(new(name, value));
+        }
     }
 
     /// <summary>Performs a TLS handshake if the client begins with one.</summary>
@@ -83,15 +116,15 @@ internal sealed class LoopConnection : DefaultConnectionContext
             },
             state: null, token);
         Features.Set<ITlsHandshakeFeature>(new Handshake(_tls.SslProtocol));
-        Transport = new Pipes(_tls);
+        Transport = new Pipes(_tls, _tls);
         return _tls.SslProtocol;
     }
 
-    private sealed class Pipes(Stream stream) : IDuplexPipe
+    private sealed class Pipes(Stream input, Stream output) : IDuplexPipe
     {
-        public PipeReader Input { get; } = PipeReader.Create(stream);
+        public PipeReader Input { get; } = PipeReader.Create(input);
 
-        public PipeWriter Output { get; } = PipeWriter.Create(stream, s_output);
+        public PipeWriter Output { get; } = PipeWriter.Create(output, s_output);
     }
 
 #pragma warning disable SYSLIB0058 // the interface requires these obsolete members

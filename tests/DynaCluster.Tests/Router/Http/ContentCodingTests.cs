@@ -1,5 +1,4 @@
 using DynaCluster.Router.Http;
-using Microsoft.AspNetCore.Http;
 
 namespace DynaCluster.Tests.Router.Http;
 
@@ -16,10 +15,5 @@ public sealed class ContentCodingTests
     [InlineData("gzip;q=0.0", false)]
     [InlineData("identity, GZIP ; Q=0.000", false)]
     public void A_response_is_compressed_unless_the_weight_of_gzip_is_zero(string header, bool isCompressed)
-    {
-        DefaultHttpContext context = new();
-        context.Request.Headers.AcceptEncoding = header;
-        byte[] body = new byte[2048];
-        Assert.Equal(isCompressed, ContentCoding.Encode(context, body).Length < body.Length);
-    }
+        => Assert.Equal(isCompressed, ContentCoding.Encode(header, new byte[2048]) is not null);
 }

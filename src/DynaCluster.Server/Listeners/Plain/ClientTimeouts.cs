@@ -1,0 +1,91 @@
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
+
+namespace DynaCluster.Server.Listeners.Plain;
+
+/// <summary>
+/// Ends a connection's wait for its client when a deadline has passed. Like Kestrel's own timeouts, the deadline is
+/// checked once a second, so setting it starts no timer.
+/// </summary>
+internal sealed class ClientTimeouts : IDisposable
+{
+    /// <summary>Kestrel's default for bodies in both directions.</summary>
+    private const double BytesPerSecondMin = 240;
+    private const long Never = long.MaxValue;
+
+    private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(5);
+
+    private readonly TimeProvider _time;
+    private readonly CancellationTokenSource _idle;
+    private readonly CancellationTokenSource _request = new();
+    private readonly Lock _gate = new();
+    private long _idleDeadline = Never;
+    private long _requestDeadline = Never;
+    private bool _isDisposed;
+
+    public ClientTimeouts(ConnectionContext connection, TimeProvider time)
+    {
+        _time = time;
+        _idle = CancellationTokenSource.CreateLinkedTokenSource(
+            connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default);
+        connection.Features.Get<IConnectionHeartbeatFeature>()?.OnHeartbeat(
+            static timeouts => ((ClientTimeouts)timeouts).Check(), this);
+    }
+
+    /// <summary>Whether the connection must end after its current request: the listener is stopping, has too many
+    /// connections, or has just found this one idle.</summary>
+    public bool IsClosing => _idle.IsCancellationRequested;
+
+    /// <summary>The time in which a client must transfer so many bytes.</summary>
+    public static TimeSpan AllowedFor(long bytes)
+        => TimeSpan.FromSeconds(Math.Max(s_grace.TotalSeconds, bytes / BytesPerSecondMin));
+
+    /// <returns>The token of the wait for the next request, which <see cref="IsClosing"/> also cancels.</returns>
+    public CancellationToken BeginIdle(TimeSpan allowed)
+    {
+        Volatile.Write(ref _idleDeadline, After(_time.GetTimestamp(), allowed));
+        return _idle.Token;
+    }
+
+    /// <param name="begun">The timestamp from which the time counts.</param>
+    /// <returns>The token of a wait within a request. Once it is cancelled, it stays so.</returns>
+    public CancellationToken Begin(long begun, TimeSpan allowed)
+    {
+        Volatile.Write(ref _requestDeadline, After(begun, allowed));
+        return _request.Token;
+    }
+
+    public void End()
+    {
+        Volatile.Write(ref _idleDeadline, Never);
+        Volatile.Write(ref _requestDeadline, Never);
+    }
+
+    public void Dispose()
+    {
+        lock (_gate)
+        {
+            _isDisposed = true;
+            _idle.Dispose();
+            _request.Dispose();
+        }
+    }
+
+    private long After(long timestamp, TimeSpan span)
+        => timestamp + (long)(span.TotalSeconds * _time.TimestampFrequency);
+
+    private void Check()
+    {
+        long now = _time.GetTimestamp();
+        CancellationTokenSource? late = now > Volatile.Read(ref _idleDeadline) ? _idle
+            : now > Volatile.Read(ref _requestDeadline) ? _request
+            : null;
+        if (late is not null)
+        {
+            lock (_gate)
+            {
+                (_isDisposed ? null : late)?.Cancel();
+            }
+        }
+    }
+}

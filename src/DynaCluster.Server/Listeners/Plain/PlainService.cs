@@ -1,0 +1,61 @@
+using System.Diagnostics.Metrics;
+using System.Net;
+using System.Runtime.CompilerServices;
+using DynaCluster.Router.Http;
+using DynaCluster.Server.Listeners.Loops;
+using DynaCluster.Telemetry.Metrics;
+using DynaCluster.Telemetry.Traces;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.Net.Http.Headers;
+
+namespace DynaCluster.Server.Listeners.Plain;
+
+/// <summary>Serves the plain requests of one listener, with the rules of that listener's middleware.</summary>
+/// <param name="requiresTls">Whether Kestrel must get the plaintext requests of others than proxies, to reject them.
+/// </param>
+/// <param name="closing">From then on, each response closes its connection.</param>
+public sealed class PlainService(
+    DynamoEndpoint endpoint, IReadOnlyList<IPNetwork> proxies, bool requiresTls, CancellationToken closing)
+{
+    /// <summary>The clock of the timeouts and of the Date header.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    internal IReadOnlyList<IPNetwork> Proxies => proxies;
+
+    internal bool IsClosing => closing.IsCancellationRequested;
+
+    /// <summary>The last step of the connection pipeline before Kestrel's HTTP/1.1.</summary>
+    internal ConnectionDelegate Precede(ConnectionDelegate kestrel, Meter meter)
+    {
+        Counter<long> handovers = meter.Counter<long>(OperationMetricList.HttpHandovers);
+        return async connection =>
+        {
+            if (await ServePlainAsync((LoopConnection)connection))
+            {
+                handovers.Add(1);
+                await kestrel(connection);
+            }
+        };
+    }
+
+    internal bool Takes(PlainConnection request) => (request.IsSecure || !requiresTls) && endpoint.Takes(request);
+
+    internal ValueTask HandleAsync(PlainConnection request)
+        => Spans.IsOn ? FollowTraceAsync(request) : endpoint.HandleAsync(request);
+
+    private async Task<bool> ServePlainAsync(LoopConnection connection)
+    {
+        using PlainConnection plain = new(connection, this);
+        return await plain.RunAsync();
+    }
+
+    /// <summary>It is async, so that the next request of the connection does not inherit the caller.</summary>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    private async ValueTask FollowTraceAsync(PlainRequest request)
+    {
+        Spans.Follow(TraceHeaders.Parse(
+            request.FindText(HeaderNames.TraceParent), request.FindText(HeaderNames.TraceState),
+            request.FindText("X-Amzn-Trace-Id")));
+        await endpoint.HandleAsync(request);
+    }
+}
