@@ -136,7 +136,7 @@ public sealed unsafe class GroupRows
         _deletesRange = false;
     }
 
-    /// <summary>Writes the store and then the cache. Meanwhile, reads of what the batch changes use the store.</summary>
+    /// <summary>Writes the store and then the cache. Meanwhile, reads of the changed keys use the store.</summary>
     internal void Write(StorageBatch batch)
     {
         if (_cache is null)

@@ -214,7 +214,9 @@ public sealed class RowCacheTests : IDisposable
             {
                 case 0:
                     byte[] value = random.GetItems<byte>("xyz"u8, 1 + random.Next(random.Next(20) == 0 ? 9000 : 300));
-                    Apply(random.Next(3) == 0 ? () => _writer.Delete(Items, key) : () => _writer.Put(Items, key, value));
+                    Apply(random.Next(3) == 0
+                        ? () => _writer.Delete(Items, key)
+                        : () => _writer.Put(Items, key, value));
                     break;
                 case 1:
                     Assert.Equal(_engine.Get(Items, key), _state.Rows.Read(key)?.Memory.ToArray());

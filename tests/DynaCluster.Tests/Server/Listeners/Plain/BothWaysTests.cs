@@ -1,0 +1,126 @@
+using System.Security.Cryptography;
+using System.Text;
+using DynaCluster.Protocol.Security;
+using DynaCluster.Router.Http;
+using DynaCluster.Tests.Router.Identity;
+
+namespace DynaCluster.Tests.Server.Listeners.Plain;
+
+/// <summary>Sends the same bytes to a listener with the direct way and to one with only Kestrel.</summary>
+public sealed class BothWaysTests : IDisposable
+{
+    /// <summary>Kestrel sends it only if the body has not arrived yet.</summary>
+    private const string Interim = "HTTP/1.1 100 Continue\r\n\r\n";
+
+    private static readonly string[] s_lines =
+    [
+        "Content-Length: 2", "Content-Length: 0", "Content-Length: 02", "Content-Length: +2", "Content-Length: 2, 2",
+        "Content-Length: 17000000", "Content-Length: 70000", "Content-Length: 99999999999999999999", "Content-Length:",
+        "Transfer-Encoding: chunked", "Transfer-Encoding: identity", "Transfer-Encoding:", "Expect: 100-continue",
+        "Upgrade: h2c", "Connection: close", "Connection: Close", "Connection: Keep-Alive", "Connection: upgrade",
+        "Connection: close, keep-alive", "Connection:", "Host: [::1]:80", "Host: [:]", "Host: a:", "Host: :80", "Host:",
+        "Host: xn--a", "Host: a b", "Origin: https://example.com", "Content-Encoding: gzip", "Accept-Encoding: gzip",
+        "Content-Type: application/json; charset=utf-8", "Content-Type: text/plain", "X-Amz-Target:",
+        "X-Amz-Security-Token: a", "X-Forwarded-For: 192.0.2.1", "Date: Tue, 14 Nov 2023 22:13:20 GMT", " folded",
+        "Name : value", ": value", "Name", "Name:\tvalue \t", $"Long: {new string('x', 32_400)}", "",
+        string.Join("\r\n", Enumerable.Range(0, 93).Select(number => $"H{number}: a")),
+    ];
+
+    private static readonly string[] s_characters =
+        ["\r", "\n", "\r\n", " ", "\t", "\0", ":", ",", ";", "0", "-", "A", "a", "\u007f", "\u00c3",
+            "\u00c3\u00a9", ""];
+
+    private readonly GateBed _gate = new();
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public Task HazardL1_Mutated_and_split_requests_get_the_same_responses(bool tls)
+        => CompareAsync(seed: tls ? 1 : 2, count: tls ? 150 : 1500, tls);
+
+    [Fact(Explicit = true)]
+    [Trait("Suite", "both-ways")]
+    public Task HazardL1_A_million_mutations_get_the_same_responses()
+        => Task.WhenAll(Enumerable.Range(10, 8).Select(seed => CompareAsync(seed, count: 125_000, tls: false)));
+
+    public void Dispose() => _gate.Dispose();
+
+    private static string Mutate(string request, Random random)
+    {
+        List<string> lines = [.. request.Split("\r\n")];
+        int line = random.Next(Math.Max(1, lines.Count - 1)), at = random.Next(request.Length + 1);
+        string other = s_lines[random.Next(s_lines.Length)];
+        switch (random.Next(8))
+        {
+            case 0 or 1:
+                string rest = request[Math.Min(at + random.Next(2), request.Length)..];
+                return request[..at] + s_characters[random.Next(s_characters.Length)] + rest;
+            case 2:
+                return request[..at];
+            case 3:
+                lines.Insert(line, lines[line]);
+                break;
+            case 4:
+                lines[line] = random.Next(2) == 0 ? lines[line].ToUpperInvariant() : other;
+                break;
+            case 5:
+                lines.RemoveAt(line);
+                break;
+            default:
+                lines.RemoveAll(one => one.StartsWith(other.Split(':')[0] + ":", StringComparison.OrdinalIgnoreCase));
+                lines.Insert(Math.Min(1, lines.Count), other);
+                break;
+        }
+
+        return string.Join("\r\n", lines);
+    }
+
+    private static string[] Split(string text, Random random)
+    {
+        int[] cuts = [0, .. Enumerable.Range(0, random.Next(4)).Select(_ => random.Next(text.Length)), text.Length];
+        return [.. cuts.Order().Zip(cuts.Order().Skip(1), (from, to) => text[from..to])];
+    }
+
+    private async Task CompareAsync(int seed, int count, bool tls)
+    {
+        DynamoEndpoint endpoint = new(_gate.Router.Context) { Gate = _gate.Gate };
+        await using ListenerBed kestrel = await ListenerBed.StartAsync(endpoint, plain: null);
+        await using ListenerBed direct = await ListenerBed.StartAsync(endpoint, new(endpoint, [], false, default));
+        (Random random, int successes) = (new(seed), 0);
+        for (int number = 0; number < count; number++)
+        {
+            string mutated = Enumerable.Range(0, random.Next(1, 4))
+                .Aggregate(Sign(random), (request, _) => Mutate(request, random));
+            string[] pieces = Split((random.Next(2) == 0 ? Sign(random) : "") + mutated + Sign(random), random);
+            string expected = (await kestrel.ExchangeAsync(pieces, tls)).Replace(Interim, "");
+            string actual = (await direct.ExchangeAsync(pieces, tls)).Replace(Interim, "");
+            Assert.True(expected == actual, $"seed {seed}, case {number}:\n{mutated}\n\n{expected}\n\n{actual}");
+            successes += expected.Contains("200 OK", StringComparison.Ordinal) ? 1 : 0;
+        }
+
+        Assert.InRange(successes, count / 4, count);
+        Assert.InRange(direct.KestrelRequests, 1, kestrel.KestrelRequests / 2);
+    }
+
+    /// <summary>The requests change nothing, so that both listeners can share the endpoint.</summary>
+    private string Sign(Random random)
+    {
+        (string operation, string body) = random.Next(4) switch
+        {
+            0 => ("GetItem", """{"TableName":"absent","Key":{"k":{"S":"a"}}}"""),
+            1 => ("ListTables", $$"""{"Unknown":"{{new string('x', random.Next(10_000))}}"}"""),
+            2 => ("DescribeTable", $$"""{"TableName":"{{new string('!', 1000)}}"}"""),
+            _ => ("ListTables", "{}"),
+        };
+        (string Name, string Value)[] signed =
+        [
+            .. random.Next(4) == 0 ? [("connection", "Keep-Alive")] : Array.Empty<(string, string)>(),
+            ("content-length", $"{body.Length}"), ("content-type", "application/x-amz-json-1.0"),
+            ("host", "db.example"), ("x-amz-date", SigV4.TimeOf(_gate.Time.GetUtcNow())),
+            ("x-amz-target", $"DynamoDB_20120810.{operation}"),
+        ];
+        string hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(body)));
+        return $"POST / HTTP/1.1\r\n{string.Concat(signed.Select(one => $"{one.Name}: {one.Value}\r\n"))}"
+            + $"Authorization: {SigV4.Authorize(_gate.Reader, "us-east-1/dynamodb", "/", signed, hash)}\r\n\r\n{body}";
+    }
+}
