@@ -17,6 +17,13 @@ public sealed class TableMeters(CatalogView catalog, TimeProvider time, int? cel
     private readonly ConcurrentDictionary<uint, TableMeter> _active = new();
     private readonly long _begun = time.GetTimestamp();
 
+    /// <summary>Whether a table is throttled for a part of the time, because the node is overloaded.</summary>
+    public bool IsShedding
+    {
+        get => Volatile.Read(ref field);
+        internal set => Volatile.Write(ref field, value);
+    }
+
     internal int Cells { get; } = cells ?? Math.Min(Environment.ProcessorCount, CellsMax);
 
     /// <summary>Set when a table's report has become due earlier.</summary>

@@ -43,8 +43,7 @@ internal sealed class LoadShedder(TableMeters meters, Func<bool> isAlone)
     /// <summary>The requests that have been started from the queues since the delay began.</summary>
     private long _delayedRequests;
 
-    /// <summary>Whether a table is being throttled for a part of the time.</summary>
-    public bool IsShedding { get; private set; }
+    public bool IsShedding => meters.IsShedding;
 
     public void Decide(LoadSample sample)
     {
@@ -78,7 +77,7 @@ internal sealed class LoadShedder(TableMeters meters, Func<bool> isAlone)
             _shares.Remove(gone);
         }
 
-        IsShedding = _shares.Values.Any(static share => share.Open < 1);
+        meters.IsShedding = _shares.Values.Any(static share => share.Open < 1);
     }
 
     /// <summary>Opens or closes each throttled table for the next few milliseconds.</summary>

@@ -11,9 +11,12 @@ internal static class JsonText
     /// <summary>Valid UTF-8: readers behind the door rely on it.</summary>
     public static bool IsEncodedRight(ReadOnlySpan<byte> body) => Utf8.IsValid(body);
 
+    public static Utf8JsonReader Read(ReadOnlySpan<byte> body)
+        => new(body, new JsonReaderOptions { MaxDepth = DepthMax });
+
     public static bool IsWellFormed(ReadOnlySpan<byte> body)
     {
-        var reader = new Utf8JsonReader(body, new JsonReaderOptions { MaxDepth = DepthMax });
+        Utf8JsonReader reader = Read(body);
         try
         {
             while (reader.Read())

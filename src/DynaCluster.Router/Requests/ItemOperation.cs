@@ -14,13 +14,17 @@ namespace DynaCluster.Router.Requests;
 internal abstract class ItemOperation<TInput, TCall, TDone>(string name, ItemContext context) : DynamoOperation(name)
     where TInput : new()
 {
+    private readonly EarlyThrottle? _early = EarlyThrottle.Of(name, context);
+
     protected ItemContext Context { get; } = context;
 
     protected abstract ApiCodec<RequestBody, TInput, ResponseWriter, TDone> Json { get; }
 
     public sealed override ValueTask<ApiError?> ExecuteAsync(
         RequestBody body, ResponseWriter response, RequestAccess access, CancellationToken token)
-        => ExecuteAsync(Json, body, response, access, token);
+        => _early?.Find(body, access) is { } throttled
+            ? new(throttled)
+            : ExecuteAsync(Json, body, response, access, token);
 
     public ValueTask<ApiError?> ExecuteAsync<TRequest, TTarget>(
         ApiCodec<TRequest, TInput, TTarget, TDone> codec, TRequest request, TTarget target, RequestAccess access,

@@ -1,0 +1,115 @@
+using System.Text;
+using System.Text.Json;
+using DynaCluster.Capacity.Metering;
+using DynaCluster.Model.Errors;
+using DynaCluster.Model.Tables;
+using DynaCluster.Policies.Vocabulary;
+using DynaCluster.Router.Json;
+
+namespace DynaCluster.Router.Requests;
+
+/// <summary>
+/// Throttles a JSON request whose tables an overloaded node has all closed, and reads only their names for that. In
+/// every doubtful case it leaves the decision to the operation. Thread-safe.
+/// </summary>
+internal sealed class EarlyThrottle(ItemContext context, PolicyAction action)
+{
+    private static readonly string[] s_operations =
+        ["GetItem", "PutItem", "UpdateItem", "DeleteItem", "Query", "Scan", "BatchGetItem", "BatchWriteItem"];
+
+    private readonly TableMeters _meters = context.Router.Capacity.Meters;
+    private readonly bool _isBatch = action == ItemActions.BatchGetItem || action == ItemActions.BatchWriteItem;
+    private readonly bool _readsIndexes = action == ItemActions.Query || action == ItemActions.Scan;
+
+    /// <returns>Null for transactions and statements, whose actions are known only after parsing.</returns>
+    public static EarlyThrottle? Of(string operation, ItemContext context)
+        => s_operations.Contains(operation) ? new(context, PolicyAction.Of(operation)) : null;
+
+    /// <returns>Null if the operation must run.</returns>
+    public ApiError? Find(RequestBody body, RequestAccess access)
+    {
+        if (!_meters.IsShedding || body.Span is not [(byte)'{', ..])
+        {
+            return null;
+        }
+
+        List<ReadOnlyMemory<byte>> names = new(1);
+        string? index = ReadNames(body.Memory, names);
+        if (names.Count == 0 || !names.TrueForAll(IsClosed))
+        {
+            return null;
+        }
+
+        var uses = new (TableSchema Table, uint Index)[names.Count];
+        for (int at = 0; at < uses.Length; at++)
+        {
+            // A caller who may not use the table must not learn that it exists, or count as its load.
+            TableLookup table = context.FindTable(access, action, names[at], index);
+            if (table.Missing is not null || access.HasItemConditions || FindIndex(table.Schema, index) is not { } id)
+            {
+                access.Restart();
+                return null;
+            }
+
+            uses[at] = (table.Schema, id);
+        }
+
+        ApiError? first = null;
+        foreach ((TableSchema table, uint id) in uses)
+        {
+            TableCharges charges = context.Router.Charges(access, table);
+            charges.Count(id);
+            ApiError error = charges.Throttled(
+                new Throttle(ThrottleCause.Overload) { Index = id }, !access.Permit.IsReadOnly, key: default);
+            first ??= error;
+        }
+
+        return first;
+    }
+
+    private static uint? FindIndex(TableSchema table, string? name) => name is null
+        ? 0
+        : table.GlobalIndexes.FirstOrDefault(index => index.Name == name)?.Id
+            ?? table.LocalIndexes.FirstOrDefault(index => index.Name == name)?.Id;
+
+    /// <summary>The text keeps its escapes, with which it is no name of a table or an index.</summary>
+    private static ReadOnlyMemory<byte> TextOf(ref Utf8JsonReader json, ReadOnlyMemory<byte> body)
+        => body.Slice((int)json.TokenStartIndex + 1, json.ValueSpan.Length);
+
+    private bool IsClosed(ReadOnlyMemory<byte> name)
+        => TableLookup.Find(context.Router.Catalog.Current, context.Router.Options, name, all: false)
+            is { NameError: null, Missing: null } table && _meters.Of(table.Schema).IsShed;
+
+    /// <returns>The name of the index, or null.</returns>
+    private string? ReadNames(ReadOnlyMemory<byte> body, List<ReadOnlyMemory<byte>> tables)
+    {
+        string? index = null;
+        Utf8JsonReader json = JsonText.Read(body.Span);
+        json.Read();
+        while ((tables.Count == 0 || _readsIndexes) && json.Read() && json.TokenType == JsonTokenType.PropertyName)
+        {
+            ReadOnlySpan<byte> member = json.ValueSpan;
+            json.Read();
+            if (_isBatch && json.TokenType == JsonTokenType.StartObject && member.SequenceEqual("RequestItems"u8))
+            {
+                for (; json.Read() && json.TokenType == JsonTokenType.PropertyName; json.Skip())
+                {
+                    tables.Add(TextOf(ref json, body));
+                }
+            }
+            else if (!_isBatch && json.TokenType == JsonTokenType.String && member.SequenceEqual("TableName"u8))
+            {
+                tables.Clear();
+                tables.Add(TextOf(ref json, body));
+            }
+            else if (_readsIndexes && json.TokenType == JsonTokenType.String && member.SequenceEqual("IndexName"u8))
+            {
+                index = Encoding.UTF8.GetString(json.ValueSpan);
+            }
+
+            json.Skip();
+        }
+
+        return index;
+    }
+}
