@@ -12,6 +12,7 @@ One test project; the arguments are xunit options, such as -class '*.KillTests'
   properties          The part of unit that is too slow for dotnet test, mostly property and fuzz tests.
   conformance         Black-box tests through the AWS SDK. DYNACLUSTER_ENDPOINT=URL selects another target.
   conformance-auth    The same with access keys, against one process and against three nodes with TLS.
+  both-ways           The same through Kestrel, and a million mutated requests with and without Kestrel.
   conformance-moving  The same against three nodes whose leaders move all the time.
   conformance-slow    The part of conformance that is too slow for dotnet test: comparisons of random requests.
   cluster             Tests with real processes, also the slow ones, except those of the suites below.
@@ -157,6 +158,11 @@ suite_conformance_auth() {
   [ "$status" -ne 0 ] || suite_conformance "$@" || status=$?
   rm -rf "$folder"
   return "$status"
+}
+
+suite_both_ways() {
+  run_tests DynaCluster.Tests -explicit on -trait Suite=both-ways
+  DYNACLUSTER_THROUGH_KESTREL=1 suite_conformance_auth "$@"
 }
 
 suite_conformance_moving() {

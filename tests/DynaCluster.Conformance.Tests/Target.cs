@@ -10,9 +10,12 @@ namespace DynaCluster.Conformance.Tests;
 /// <summary>What the tests talk to: the endpoint in DYNACLUSTER_ENDPOINT, or a server of this build on an empty folder.
 /// DYNACLUSTER_CREDENTIALS names a file with the key that signs; a server of this build then asks for it.
 /// DYNACLUSTER_ROLE names a role that the clients assume with that key. DYNACLUSTER_CACHE gives a server of this
-/// build a cache of that size.</summary>
+/// build a cache of that size. With DYNACLUSTER_THROUGH_KESTREL, no request of the two clients is plain.</summary>
 public sealed class Target : IAsyncLifetime
 {
+    /// <summary>The name is valid, but has a character that only Kestrel reads.</summary>
+    private const string UnusualHeader = "X-Through+Kestrel";
+
     private static readonly string? s_keyFile = Environment.GetEnvironmentVariable("DYNACLUSTER_CREDENTIALS");
 
     private TemporaryFolder? _folder;
@@ -67,6 +70,11 @@ public sealed class Target : IAsyncLifetime
                 MaxErrorRetry = 0,
                 Timeout = TimeSpan.FromSeconds(30),
             });
+        if (Environment.GetEnvironmentVariable("DYNACLUSTER_THROUGH_KESTREL") is { Length: > 0 })
+        {
+            Http.DefaultRequestHeaders.Add(UnusualHeader, "1");
+            Client.BeforeRequestEvent += static (_, e) => ((WebServiceRequestEventArgs)e).Headers[UnusualHeader] = "1";
+        }
     }
 
     /// <summary>What the server wrote, for the message of a failure; empty for a foreign target.</summary>
