@@ -15,6 +15,7 @@ usage: ./dev bench NAME [options]
   regression  Such nodes and plain ones, compared with a pinned earlier build. Needs wrk, and a native server to compare.
   interference  The p99 of small reads beside TLS handshakes, a slow disk and large batches, compared with 940faeec.
             Needs wrk, cc and a native server.
+  large-table  Uniform and Zipf reads of ten times the caches' size, compared with the pinned build. Needs the same as regression.
   scale     The busiest node's CPU time and traffic at one load on 3, 6 and 12 such nodes. Needs ss.
   log       The replicated log compared with a three-member etcd; strong reads; the cost when idle.
   links     Raft frames between two nodes, over gRPC and over a plain socket.
@@ -81,8 +82,8 @@ bench() {
     from_conda mongod mongodb=8.0.23 || return
   fi
   if [[ $command == vectors && $* != *--help* ]]; then prepare_vectors || return; fi
-  if [[ $command =~ ^(regression|interference)$ && ! $* =~ --other|--help ]]; then
-    [ "$command" = regression ] || baseline=940faeec
+  if [[ $command =~ ^(regression|interference|large-table)$ && ! $* =~ --other|--help ]]; then
+    [ "$command" != interference ] || baseline=940faeec
     other=$(former_server --native "$baseline") || return
     set -- --other "$other" "$@"
   fi

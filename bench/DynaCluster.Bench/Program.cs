@@ -286,7 +286,7 @@ RootCommand root = new("Runs DynaCluster's benchmarks. Each result is compared w
     compare, idle, starts, amplify, soak, large, ladder, links, linkNode, logBench, logNode, clusterBench,
     clientNode, builds, ttlBench, changesBench, backfill, regionsBench, backups, catalog, trigger, checks,
     DiskCommand.Create(pairs, seconds, Exit, GraphFile), production.CreateProduction(seconds), production.CreateScale(),
-    production.CreateRegression(seconds), production.CreateInterference(seconds),
+    production.CreateRegression(seconds), production.CreateInterference(seconds), production.CreateLargeTable(seconds),
     VectorCommand.Create(pairs, seconds, Exit, GraphFile), AgingCommand.Create(seconds, Exit),
 };
 return await root.Parse(args).InvokeAsync();

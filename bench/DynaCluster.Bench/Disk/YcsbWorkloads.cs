@@ -20,7 +20,7 @@ internal sealed class YcsbWorkloads(int seconds, long items, string graph)
         await UserTable.FillAsync(ours, items);
         List<LatencyCurve> curves = [];
         await LoadGenerator.RunAsync(
-            ours, new(random => (UserOperation.Get, Zipfian(random))) { Seconds = 8 * seconds });
+            ours, new(random => (UserOperation.Get, Zipfian(random, items))) { Seconds = 8 * seconds });
         foreach ((string name, Func<Random, (UserOperation, long)> next) in Workloads())
         {
             curves.Add(await disk.WhileSlowAsync(ours, () => MeasureAsync(ours, name, new LoadPlan(next))));
@@ -38,12 +38,12 @@ internal sealed class YcsbWorkloads(int seconds, long items, string graph)
     {
         Func<Random, (UserOperation, long)> Mix(double share, UserOperation first, UserOperation second)
             => random => (random.NextDouble() < share ? first : second) is var operation and not UserOperation.Put
-                ? (operation, Zipfian(random))
+                ? (operation, Zipfian(random, items))
                 : (UserOperation.Put, items + _inserts++);
 
         // The newest thousand inserts are not read, because they may still be in flight.
         (UserOperation, long) Latest(Random random) => random.NextDouble() < 0.95
-            ? (UserOperation.Get, Math.Max(0, items + _inserts - 1000 - Zipfian(random)))
+            ? (UserOperation.Get, Math.Max(0, items + _inserts - 1000 - Zipfian(random, items)))
             : (UserOperation.Put, items + _inserts++);
 
         return
@@ -59,7 +59,7 @@ internal sealed class YcsbWorkloads(int seconds, long items, string graph)
 
     /// <summary>A rank from the continuous approximation of Zipf's law. Hashing scatters the ranks over the files.
     /// </summary>
-    private long Zipfian(Random random) => Math.Min(
+    public static long Zipfian(Random random, long items) => Math.Min(
         items - 1,
         (long)Math.Pow(1 + (random.NextDouble() * (Math.Pow(items + 1, 1 - Skew) - 1)), 1 / (1 - Skew)) - 1);
 

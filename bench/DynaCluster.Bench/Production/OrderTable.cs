@@ -48,16 +48,23 @@ internal static class OrderTable
 
     public static string BodyOf(OrderOperation operation, int request)
     {
-        (string customer, string order) = KeyOf(request);
-        (string, string)[] key = [("pk", customer), ("sk", order)];
-        string rest = operation switch
+        (string Customer, string) key = KeyOf(request);
+        return operation switch
         {
-            OrderOperation.PutItem => $"\"Item\":{MapOf([.. key, .. FieldsOf(request)])}",
-            OrderOperation.GetItem => $"\"Key\":{MapOf(key)}",
-            _ => $"\"KeyConditionExpression\":\"pk = :p\",\"ExpressionAttributeValues\":{MapOf([(":p", customer)])}",
+            OrderOperation.PutItem => RequestOf($"\"Item\":{ItemOf(key, request)}"),
+            OrderOperation.GetItem => GetOf(key),
+            _ => RequestOf("\"KeyConditionExpression\":\"pk = :p\","
+                + $"\"ExpressionAttributeValues\":{MapOf([(":p", key.Customer)])}"),
         };
-        return $$"""{"TableName":"{{Name}}",{{rest}}}""";
     }
+
+    public static string ItemOf((string Customer, string Order) key, int request)
+        => MapOf([("pk", key.Customer), ("sk", key.Order), .. FieldsOf(request)]);
+
+    public static string GetOf((string Customer, string Order) key)
+        => RequestOf($"\"Key\":{MapOf([("pk", key.Customer), ("sk", key.Order)])}");
+
+    private static string RequestOf(string members) => $$"""{"TableName":"{{Name}}",{{members}}}""";
 
     private static string MapOf(IEnumerable<(string Name, string Text)> attributes)
         => $"{{{string.Join(',', attributes.Select(static one => $"\"{one.Name}\":{{\"S\":\"{one.Text}\"}}"))}}}";

@@ -23,6 +23,9 @@ internal sealed record ClusterShape(string Name)
 
     /// <summary>Turns off signatures, TLS, encryption and point-in-time recovery.</summary>
     public bool IsPlain { get; init; }
+
+    /// <summary>Further options of every node.</summary>
+    public IReadOnlyList<string> Options { get; init; } = [];
 }
 
 /// <summary>Nodes in three zones with signatures, TLS, encryption at rest, and point-in-time recovery for a filled
@@ -45,7 +48,7 @@ internal sealed class ProductionCluster : IAsyncDisposable
         string[] options =
         [
             "--archive", folder.At("archive"), "--journal-interval", "1s", "--split", "off",
-            .. shape.IsPlain ? [] : _secrets.CreateFiles(),
+            .. shape.IsPlain ? [] : _secrets.CreateFiles(), .. shape.Options,
         ];
         NodeSetup[] places = [.. Enumerable.Range(0, shape.Nodes).Select(node => NodeSetup.In(folder, node) with
         {
@@ -104,14 +107,18 @@ internal sealed class ProductionCluster : IAsyncDisposable
         return new Side(Target.Name, length => load.RunAsync(() => Target.Cpu, SendNextAsync, length));
     }
 
+    public Side Saturate(OrderOperation operation) => Saturate(
+        operation,
+        Enumerable.Range(0, operation == OrderOperation.PutItem ? OrderTable.Cycle : OrderTable.Items)
+            .Select(request => OrderTable.BodyOf(operation, request)));
+
     /// <summary>Signs requests for wrk, which stay valid for 15 minutes. A run's CPU time includes the background work
     /// after it.</summary>
-    public Side Saturate(OrderOperation operation)
+    public Side Saturate(OrderOperation operation, IEnumerable<string> bodies)
     {
         string file = _folder.At($"{operation}.requests");
-        int count = operation == OrderOperation.PutItem ? OrderTable.Cycle : OrderTable.Items;
-        File.WriteAllText(file, string.Concat(Enumerable.Range(0, count).Select(
-            request => Wrk.SignedRequest(_secrets.Key, operation.ToString(), OrderTable.BodyOf(operation, request)))));
+        File.WriteAllText(
+            file, string.Concat(bodies.Select(body => Wrk.SignedRequest(_secrets.Key, operation.ToString(), body))));
         Workload load = new(operation.ToString(), RatedLoad.InFlight) { RequestFile = file, IsInOrder = true };
         return new Side(Target.Name, async length =>
         {
@@ -121,6 +128,13 @@ internal sealed class ProductionCluster : IAsyncDisposable
             return run with { CpuMicroseconds = (Target.Cpu - before).TotalMicroseconds / run.Operations };
         });
     }
+
+    public Task WaitUntilIdleAsync() => BackupRequests.WaitUntilAsync("the nodes are idle", async () =>
+    {
+        TimeSpan before = Target.Cpu;
+        await Task.Delay(3 * RatedLoad.Aftermath);
+        return Target.Cpu - before < RatedLoad.Aftermath / 2;
+    });
 
     public async ValueTask DisposeAsync()
     {

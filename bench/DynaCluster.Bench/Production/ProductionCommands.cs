@@ -102,6 +102,20 @@ internal sealed class ProductionCommands(Option<int> pairs, Func<ParseResult, bo
         return command;
     }
 
+    public Command CreateLargeTable(Option<int> seconds)
+    {
+        Option<FileInfo> other = CreateOther(isRequired: true);
+        Command command = new("large-table", "Compare reads of a table ten times the caches with another build's.")
+        {
+            pairs, seconds, other,
+        };
+        command.SetAction(async (parsed, _) => exit(
+            parsed,
+            await new LargeTableTrial(parsed.GetValue(pairs), parsed.GetValue(seconds))
+                .RunAsync(parsed.GetRequiredValue(other).FullName)));
+        return command;
+    }
+
     public Command CreateScale()
     {
         Option<int> seconds = new("--seconds") { Description = "Seconds per run.", DefaultValueFactory = _ => 10 };
