@@ -1,5 +1,7 @@
 using System.Buffers;
 using System.Buffers.Text;
+using System.Runtime.CompilerServices;
+using System.Runtime.Intrinsics;
 
 namespace DynaCluster.Router.Json;
 
@@ -40,13 +42,100 @@ internal ref struct JsonOutput(IBufferWriter<byte> target)
 
     public void Take(int bytes) => _used += bytes;
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public void Byte(byte value)
     {
-        Reserve(1)[0] = value;
-        _used++;
+        if (_used == _piece.Length)
+        {
+            Reserve(1);
+        }
+
+        _piece[_used++] = value;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)] // a constant text is then copied without a call
     public void Raw(scoped ReadOnlySpan<byte> text)
+    {
+        if (text.TryCopyTo(_piece[_used..]))
+        {
+            _used += text.Length;
+        }
+        else
+        {
+            RawInParts(text);
+        }
+    }
+
+    /// <summary>
+    /// A JSON string with its quotes; escapes what JSON asks to escape and nothing else, as the service does.
+    /// </summary>
+    /// <param name="utf8">Valid UTF-8.</param>
+    public void String(scoped ReadOnlySpan<byte> utf8)
+    {
+        Span<byte> room = _piece[_used..];
+        if (room.Length - 2 >= utf8.Length && TryCopyUnescaped(utf8, room[1..]))
+        {
+            room[0] = room[utf8.Length + 1] = (byte)'"';
+            _used += utf8.Length + 2;
+        }
+        else
+        {
+            EscapedString(utf8);
+        }
+    }
+
+    /// <summary>A JSON string of base64 with its quotes.</summary>
+    public void Base64String(scoped ReadOnlySpan<byte> bytes)
+    {
+        const int bytesAtOnce = 3 * 1024;
+        Byte((byte)'"');
+        while (!bytes.IsEmpty)
+        {
+            ReadOnlySpan<byte> part = bytes[..Math.Min(bytes.Length, bytesAtOnce)];
+            Base64.EncodeToUtf8(part, Reserve(Base64.GetMaxEncodedToUtf8Length(part.Length)), out _, out int written);
+            _used += written;
+            bytes = bytes[part.Length..];
+        }
+
+        Byte((byte)'"');
+    }
+
+    /// <summary>Checks and copies in one pass, because two calls cost more than the usual short text.</summary>
+    /// <returns>False if a byte must be escaped.</returns>
+    private static bool TryCopyUnescaped(ReadOnlySpan<byte> text, Span<byte> target)
+    {
+        int width = Vector128<byte>.Count, last = text.Length - width;
+        if (last < 0)
+        {
+            for (int at = 0; at < text.Length; at++)
+            {
+                if ((target[at] = text[at]) is < (byte)' ' or (byte)'"' or (byte)'\\')
+                {
+                    return false;
+                }
+            }
+
+            return true;
+        }
+
+        for (int at = 0; at < text.Length; at += width)
+        {
+            int start = Math.Min(at, last); // the last block overlaps the one before it
+            Vector128<byte> block = Vector128.Create(text[start..]);
+            if ((Vector128.LessThan(block, Vector128.Create((byte)' '))
+                | Vector128.Equals(block, Vector128.Create((byte)'"'))
+                | Vector128.Equals(block, Vector128.Create((byte)'\\'))) != Vector128<byte>.Zero)
+            {
+                return false;
+            }
+
+            block.CopyTo(target[start..]);
+        }
+
+        return true;
+    }
+
+    private void RawInParts(scoped ReadOnlySpan<byte> text)
     {
         while (!text.IsEmpty)
         {
@@ -58,11 +147,7 @@ internal ref struct JsonOutput(IBufferWriter<byte> target)
         }
     }
 
-    /// <summary>
-    /// A JSON string with its quotes; escapes what JSON asks to escape and nothing else, as the service does.
-    /// </summary>
-    /// <param name="utf8">Valid UTF-8.</param>
-    public void String(scoped ReadOnlySpan<byte> utf8)
+    private void EscapedString(scoped ReadOnlySpan<byte> utf8)
     {
         Byte((byte)'"');
         while (true)
@@ -77,22 +162,6 @@ internal ref struct JsonOutput(IBufferWriter<byte> target)
             Raw(utf8[..plain]);
             Escape(utf8[plain]);
             utf8 = utf8[(plain + 1)..];
-        }
-
-        Byte((byte)'"');
-    }
-
-    /// <summary>A JSON string of base64 with its quotes.</summary>
-    public void Base64String(scoped ReadOnlySpan<byte> bytes)
-    {
-        const int bytesAtOnce = 3 * 1024;
-        Byte((byte)'"');
-        while (!bytes.IsEmpty)
-        {
-            ReadOnlySpan<byte> part = bytes[..Math.Min(bytes.Length, bytesAtOnce)];
-            Base64.EncodeToUtf8(part, Reserve(Base64.GetMaxEncodedToUtf8Length(part.Length)), out _, out int written);
-            _used += written;
-            bytes = bytes[part.Length..];
         }
 
         Byte((byte)'"');
