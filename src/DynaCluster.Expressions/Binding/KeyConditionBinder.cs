@@ -40,16 +40,27 @@ internal sealed class KeyConditionBinder(
             throw new ApiException(ApiErrors.KeyConditionNotSupported());
         }
 
-        KeyTerm[] partition = [.. partitionKey.Select(PartitionTerm)];
+        // Every Query binds its condition, so this uses no LINQ.
+        byte[][] partition = new byte[partitionKey.Count][];
+        for (int i = 0; i < partition.Length; i++)
+        {
+            partition[i] = PartitionTerm(partitionKey[i]).First.ToArray();
+        }
+
         List<KeyTerm> sort = SortTerms();
         for (int i = 0; i < partition.Length; i++)
         {
-            CheckValue(partition[i].First, partitionKey[i], Limits.PartitionKeyBytesMax);
+            CheckValue(partition[i], partitionKey[i], Limits.PartitionKeyBytesMax);
         }
 
-        byte[][] prefix = [.. sort.SkipLast(1).Select((term, i) => PrefixValue(term, i))];
+        byte[][] prefix = sort.Count > 1 ? new byte[sort.Count - 1][] : [];
+        for (int i = 0; i < prefix.Length; i++)
+        {
+            prefix[i] = PrefixValue(sort[i], i);
+        }
+
         SortBounds bounds = sort.Count == 0 ? default : Bounds(sort[^1], sortKey[sort.Count - 1]);
-        return new KeySelection([.. partition.Select(term => term.First.ToArray())], prefix, bounds);
+        return new KeySelection(partition, prefix, bounds);
     }
 
     private KeyTerm PartitionTerm(KeyAttributeSchema key)
@@ -147,8 +158,20 @@ internal sealed class KeyConditionBinder(
         }
     }
 
-    private KeyTerm? TermOf(KeyAttributeSchema key)
-        => _terms.Find(term => term.Name.Span.SequenceEqual(key.NameUtf8.Span));
+    private KeyTerm? TermOf(KeyAttributeSchema key) => TermOf(key.NameUtf8.Span);
+
+    private KeyTerm? TermOf(ReadOnlySpan<byte> name)
+    {
+        foreach (KeyTerm term in _terms)
+        {
+            if (term.Name.Span.SequenceEqual(name))
+            {
+                return term;
+            }
+        }
+
+        return null;
+    }
 
     private void Collect(SyntaxNode node)
     {
@@ -237,7 +260,7 @@ internal sealed class KeyConditionBinder(
         }
 
         ReadOnlyMemory<byte> name = steps[0].Name;
-        if (_terms.Exists(term => term.Name.Span.SequenceEqual(name.Span)))
+        if (TermOf(name.Span) is not null)
         {
             throw new ApiException(ApiErrors.KeyConditionTwice());
         }

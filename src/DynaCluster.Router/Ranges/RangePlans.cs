@@ -50,7 +50,8 @@ internal readonly record struct RangePlans(
             return selection.Error;
         }
 
-        KeyAttributeSchema[] keys = input.IsStatement ? [] : [.. partitionKey, .. sortKey];
+        bool hasNoFilter = substitutions.Value is not null && expressions.Filter is null;
+        KeyAttributeSchema[] keys = input.IsStatement || hasNoFilter ? [] : [.. partitionKey, .. sortKey];
         Outcome<RangePlans> plans = substitutions.Value is { } own
             ? Complete(compiler, expressions, own, keys, source.IsIndex && !input.IsStatement)
             : OfLegacy(in legacy, scratch, keys, source.IsIndex);
