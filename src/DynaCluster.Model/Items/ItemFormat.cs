@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 
 namespace DynaCluster.Model.Items;
 
@@ -21,16 +22,16 @@ public static class ItemFormat
     /// <summary>Tag, body length and count of a list, map or set.</summary>
     public const int ContainerHeaderLength = 9;
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int ReadVarint(ReadOnlySpan<byte> source, out int value)
     {
-        uint result = source[0];
-        if (result < 0x80)
-        {
-            value = (int)result;
-            return 1;
-        }
+        value = source[0];
+        return value < 0x80 ? 1 : ReadLongVarint(source, out value);
+    }
 
-        result &= 0x7F;
+    private static int ReadLongVarint(ReadOnlySpan<byte> source, out int value)
+    {
+        uint result = source[0] & 0x7Fu;
         int shift = 7;
         for (int i = 1; i < 5; i++)
         {
