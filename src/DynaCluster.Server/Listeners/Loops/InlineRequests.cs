@@ -26,7 +26,7 @@ internal static class InlineRequests
 
         long begun = TimeProvider.System.GetTimestamp();
         Task running = next(context);
-        stream.RunsInline = WasQuick(running.IsCompleted, begun);
+        NoteRun(stream, running.IsCompleted, begun);
         return running;
     }
 
@@ -35,12 +35,17 @@ internal static class InlineRequests
             or Prefix + "PutItem" or Prefix + "UpdateItem" or Prefix + "DeleteItem";
 
     /// <summary>
-    /// The client's next request is probably like this one. After a slow one, such as a Query that has skipped many
-    /// deleted items, the next must not block the loop. After one that waited for a sequencer or another node, the next
-    /// can share a log entry or a message with other requests that the thread pool runs at the same time.
+    /// The client's next request is probably like this small one. After slow ones, such as queries that have skipped
+    /// many deleted items, the next must not block the loop. A single one may only have been preempted. After one that
+    /// waited for a sequencer or another node, the next can share a log entry or a message with other requests that the
+    /// thread pool runs at the same time.
     /// </summary>
-    public static bool WasQuick(bool isCompleted, long begun)
-        => isCompleted && TimeProvider.System.GetElapsedTime(begun) < Limits.InlineRequestDuration;
+    public static void NoteRun(LoopStream stream, bool isCompleted, long begun)
+    {
+        bool isSlow = TimeProvider.System.GetElapsedTime(begun) >= Limits.InlineRequestDuration;
+        stream.RunsInline = isCompleted && !(isSlow && stream.WasSlow);
+        stream.WasSlow = isSlow;
+    }
 
     private static async Task RunOnPoolAsync(HttpContext context, RequestDelegate next)
     {

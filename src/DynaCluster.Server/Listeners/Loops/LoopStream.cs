@@ -20,6 +20,9 @@ internal sealed class LoopStream(Socket socket, Action disposed) : Stream
     /// <summary>Whether a read that had to wait continues on the loop's thread instead of the thread pool.</summary>
     public bool RunsInline { get; set; }
 
+    /// <summary>Whether the last small request took long, or there has been none.</summary>
+    public bool WasSlow { get; set; } = true;
+
     public override bool CanRead => true;
 
     public override bool CanWrite => true;

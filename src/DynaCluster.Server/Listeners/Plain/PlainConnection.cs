@@ -198,7 +198,7 @@ internal sealed class PlainConnection : PlainRequest, IDisposable
 
         long begun = TimeProvider.System.GetTimestamp();
         ValueTask running = _service.HandleAsync(this);
-        _connection.Socket.RunsInline = isSmall && InlineRequests.WasQuick(running.IsCompleted, begun);
+        InlineRequests.NoteRun(_connection.Socket, isSmall && running.IsCompleted, begun);
         await running;
     }
 
