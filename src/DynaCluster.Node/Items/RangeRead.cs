@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using DynaCluster.Expressions;
 using DynaCluster.Model;
 using DynaCluster.Model.Items;
@@ -18,6 +19,7 @@ namespace DynaCluster.Node.Items;
 /// items fetched for index entries are counted separately against the same limit. A long page is read in
 /// two parts, so that the thread which received the request is soon free for point reads.
 /// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "The caller gets the response, and disposes it.")]
 internal sealed class RangeRead
 {
     private const int ReadUnitBytes = 4096;
@@ -34,6 +36,10 @@ internal sealed class RangeRead
     private readonly ItemWriter _output;
     private RangeResponse _response = new();
     private long _fetchedBytes;
+
+    /// <summary>Only the start of a Query enters the row cache. The rest belongs to a walk through a large partition,
+    /// which would displace other rows.</summary>
+    private bool _fills;
 
     private RangeRead(PartitionState state, TableSchema schema, RangeRequest request, ItemWriter output)
     {
@@ -86,6 +92,7 @@ internal sealed class RangeRead
 
     private void ReadPiece(ReadOnlySpan<byte> after, bool isFirstPiece)
     {
+        _fills = isFirstPiece && IsQuery && after.IsEmpty;
         ReadOnlySpan<byte> low = _request.Low.Span;
         ReadOnlySpan<byte> high = _request.High.Span;
         if (!after.IsEmpty && _request.Reverse)
@@ -108,7 +115,14 @@ internal sealed class RangeRead
             ReadStored(low, high, isFirstPiece);
         }
 
-        if (_output.Length > 0)
+        if (_output.Length > 0 && isFirstPiece && IsQuery && _response.Rest is null)
+        {
+            // A new array for each page would displace the processor's caches.
+            PooledValue items = new(_output.Written);
+            _response.Items = UnsafeByteOperations.UnsafeWrap(items.Memory);
+            _response.Borrow(items);
+        }
+        else if (_output.Length > 0)
         {
             byte[] items = GC.AllocateUninitializedArray<byte>(_response.Items.Length + _output.Length);
             _response.Items.Span.CopyTo(items);
@@ -142,8 +156,7 @@ internal sealed class RangeRead
         CursorUse use = CursorUse.ForPage(_request.Limit, expected, !IsQuery) with { SkipsGaps = !low.IsEmpty };
         ReadPool.NoteResultSize(use.ExpectedBytes); // the readahead takes that much for each file
 
-        // Later pages belong to a walk through a large partition, which would displace other rows.
-        using IStorageCursor cursor = isFirstPiece && IsQuery && _request.After.IsEmpty
+        using IStorageCursor cursor = _fills
             ? _state.Rows.OpenFilling(Family, low, high, _request.Reverse, use)
             : _state.OpenCursor(Family, low, high, _request.Reverse, use);
         ReadRows(cursor, isFirstPiece);
@@ -192,7 +205,7 @@ internal sealed class RangeRead
         }
 
         // Pooled, as for GetItem: one page fetches up to a megabyte of items.
-        using PooledValue? found = _state.Rows.Read(ItemExtracts.StorageKey(_schema, stored), fills: IsQuery);
+        using PooledValue? found = _state.Rows.Read(ItemExtracts.StorageKey(_schema, stored), _fills);
         MapView item = found is null ? default : ChargeAndCheckBaseItem(found.Memory.Span);
         if (item.Count > 0)
         {

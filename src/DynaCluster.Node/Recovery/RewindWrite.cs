@@ -30,8 +30,7 @@ internal sealed class RewindWrite(RewindRequest request) : GroupWrite<RewindResp
         ReleasePrefetched();
         for (int read = 0; _current.Count < request.Items.Count && read < Limits.ReplicatedReadBytesMax;)
         {
-            _current.Add(
-                PrefetchedVersion.Read(state, schemas, request.Items[_current.Count].Key.Span, isJob: true));
+            _current.Add(PrefetchedVersion.Read(state, schemas, request.Items[_current.Count].Key.Span));
             read += _current[^1].Item.Value?.Length ?? 0;
         }
     }

@@ -55,7 +55,7 @@ internal sealed class ReplicatedBatchWrite(Target target, IReadOnlyList<ForeignV
         for (int at = from; at < versions.Count && _replaced.Count < Limits.ReplicatedVersionsMax
             && read < Limits.ReplicatedReadBytesMax && _bytes < Limits.EntryBytesMax; at++)
         {
-            PrefetchedVersion replaced = PrefetchedVersion.Read(state, schemas, versions[at].Key, isJob: true);
+            PrefetchedVersion replaced = PrefetchedVersion.Read(state, schemas, versions[at].Key);
             _replaced.Add(replaced);
             read += replaced.Item.Value?.Memory.Length ?? 0;
             _bytes += versions[at].Bytes;

@@ -10,12 +10,10 @@ namespace DynaCluster.Node.Sequencing;
 internal readonly record struct PrefetchedVersion(Prefetched Item, Prefetched Tombstone)
 {
     /// <param name="key">Storage key of the item.</param>
-    /// <param name="isJob">A job's items do not enter the row cache.</param>
-    public static PrefetchedVersion Read(
-        PartitionState state, GroupSchemas schemas, ReadOnlySpan<byte> key, bool isJob = false)
+    public static PrefetchedVersion Read(PartitionState state, GroupSchemas schemas, ReadOnlySpan<byte> key)
     {
         long tag = state.AppliedIndex;
-        var item = new Prefetched(tag, state.Rows.Read(key, fills: !isJob));
+        var item = new Prefetched(tag, state.Rows.Read(key, fills: false)); // a bulk load would displace read rows
         TableSchema? schema = schemas.Find(TombstoneKeys.TableOf(key));
         if (schema is { LocalIndexes.Count: > 0 })
         {

@@ -9,12 +9,12 @@ namespace DynaCluster.Router.Ranges;
 internal sealed class RangePage
 {
     private readonly List<ByteString> _items = [];
-    private bool _visited;
+    private RangeResponse? _last;
     private long _billedBytes;
     private (long Bytes, double FetchUnits)? _uncached;
 
     /// <summary>No group has answered yet.</summary>
-    public bool IsEmpty => !_visited;
+    public bool IsEmpty => _last is null;
 
     /// <summary>Encoded maps one behind the other, in several pieces.</summary>
     public IReadOnlyList<ByteString> Items => _items;
@@ -36,7 +36,7 @@ internal sealed class RangePage
     /// <returns>True when the page is full.</returns>
     public bool Add(RangeReadCall call, RangeResponse answer)
     {
-        _visited = true;
+        _last = answer;
         Count += answer.Count;
         Scanned += answer.Scanned;
         ScannedBytes += (long)answer.ScannedBytes;
@@ -63,9 +63,16 @@ internal sealed class RangePage
         return answer.Stopped;
     }
 
+    /// <summary>Returns the memory of a Query's items to the pool. Call it only if nothing refers to them.</summary>
+    public void ReleaseItems()
+    {
+        _items.Clear();
+        _last?.Dispose();
+    }
+
     /// <summary>What the page has consumed, which leaves out the parts from the cache.</summary>
     public ConsumedUnits Units(in RangeSource source, bool consistent)
-        => _visited && _uncached is null ? default : UnitsOf(source, consistent, _uncached.GetValueOrDefault());
+        => !IsEmpty && _uncached is null ? default : UnitsOf(source, consistent, _uncached.GetValueOrDefault());
 
     /// <summary>What the page would have consumed without the cache.</summary>
     public ConsumedUnits FullUnits(in RangeSource source, bool consistent)

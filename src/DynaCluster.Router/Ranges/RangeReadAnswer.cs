@@ -33,6 +33,7 @@ internal static class RangeReadAnswer
         ConsumedCapacityWire.WriteMember(ref json, call.Capacity, call.TableName, call.Table, units);
         json.EndObject();
         json.Flush();
+        page.ReleaseItems();
     }
 
     private static void WriteItems(ref AnswerJson json, IReadOnlyList<ByteString> pieces)

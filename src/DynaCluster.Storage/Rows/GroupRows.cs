@@ -25,7 +25,7 @@ public sealed unsafe class GroupRows
         => (_engine, _cache, _owner) = (engine, cache, cache?.CreateOwner() ?? NoOwner);
 
     /// <summary>An item's stored value in pooled memory, or null.</summary>
-    /// <param name="fills">False for a job, whose items are unlikely to be read again soon.</param>
+    /// <param name="fills">False for a write or a job, whose items are unlikely to be read again soon.</param>
     public PooledValue? Read(ReadOnlySpan<byte> key, bool fills = true)
     {
         long owner = Volatile.Read(ref _owner);

@@ -3,9 +3,12 @@ using DynaCluster.Model.Items;
 using DynaCluster.Model.Keys;
 using DynaCluster.Model.Tables;
 using DynaCluster.Node.Items;
+using DynaCluster.Node.Sequencing;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Engines;
+using DynaCluster.Storage.Partitions;
+using DynaCluster.Storage.Rows;
 using DynaCluster.Tests.Node.Sequencing;
 using Google.Protobuf;
 
@@ -147,6 +150,29 @@ public sealed class RangeReadTests
         = EqualityComparer<(bool, uint, byte[])>.Create(
             (x, y) => x.Item1 == y.Item1 && x.Item2 == y.Item2 && x.Item3.AsSpan().SequenceEqual(y.Item3));
 
+    [Fact]
+    public void Only_the_first_page_of_a_query_fills_the_row_cache_and_no_write_does() => Run(bed =>
+    {
+        using RowCache cache = new(1024 * 1024, new Random(1), _ => { });
+        bed.State = bed.StateWith(cache);
+        byte[] item = NodeItems.Map(("pk", "a"), ("sk", "5"), ("i", "1"));
+        bed.Prefetch(item);
+        RangeResponse later = bed.ReadIndex(1, r => (r.Select, r.After) = (RangeSelect.All, bed.IndexKey(item)));
+        Assert.Equal((4u, 0), (later.Count, cache.UsedBytes));
+        bed.ReadIndex(1, request => request.Select = RangeSelect.All);
+        bed.Prefetch(item);
+        Assert.Equal(1, cache.Hits);
+    });
+
+    [Fact]
+    public void A_page_keeps_its_items_while_others_return_their_memory() => Run(bed =>
+    {
+        using RangeResponse kept = bed.Read(_ => { });
+        bed.Read(request => request.Reverse = true).Dispose();
+        bed.Read(request => request.Reverse = true).Dispose();
+        Assert.Equal(["1", "2", "3", "4", "5"], SortKeys(kept));
+    });
+
     private static void Run(Action<RangeBed> check) => SequencerBed.RunLeading(
         async bed =>
         {
@@ -195,7 +221,14 @@ public sealed class RangeReadTests
 
     private sealed class RangeBed(SequencerBed bed)
     {
+        public PartitionState State { get; set; } = bed.State;
+
         public TableDefinition Definition => bed.Definition;
+
+        public PartitionState StateWith(RowCache cache) => new(1, bed.Engine, bed.Time, faults: null, cache);
+
+        public void Prefetch(byte[] item)
+            => PrefetchedVersion.Read(State, bed.Schemas, NodeItems.StorageKey(Definition, item)).Dispose();
 
         public byte[] Condition(string text) => bed.Condition(text);
 
@@ -238,7 +271,7 @@ public sealed class RangeReadTests
                 Select = select,
             };
             change(request);
-            return RangeRead.Read(bed.State, TableSchemas.From(Definition), request);
+            return RangeRead.Read(State, TableSchemas.From(Definition), request);
         }
     }
 }
