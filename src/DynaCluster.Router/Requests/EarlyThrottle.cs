@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using DynaCluster.Capacity.Metering;
+using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Tables;
 using DynaCluster.Policies.Vocabulary;
@@ -33,34 +34,33 @@ internal sealed class EarlyThrottle(ItemContext context, PolicyAction action)
             return null;
         }
 
-        List<ReadOnlyMemory<byte>> names = new(1);
+        List<NamedTable> names = new(1);
         string? index = ReadNames(body.Memory, names);
-        if (names.Count == 0 || !names.TrueForAll(IsClosed))
+        if (names.Count is 0 or > Limits.BatchGetKeysMax || !names.TrueForAll(IsClosed))
         {
             return null;
         }
 
-        var uses = new (TableSchema Table, uint Index)[names.Count];
+        var uses = new (TableSchema Table, uint Index, int Items)[names.Count];
         for (int at = 0; at < uses.Length; at++)
         {
             // A caller who may not use the table must not learn that it exists, or count as its load.
-            TableLookup table = context.FindTable(access, action, names[at], index);
+            TableLookup table = context.FindTable(access, action, names[at].Name, index);
             if (table.Missing is not null || access.HasItemConditions || FindIndex(table.Schema, index) is not { } id)
             {
                 access.Restart();
                 return null;
             }
 
-            uses[at] = (table.Schema, id);
+            uses[at] = (table.Schema, id, names[at].Items);
         }
 
         ApiError? first = null;
-        foreach ((TableSchema table, uint id) in uses)
+        foreach ((TableSchema table, uint id, int items) in uses)
         {
             TableCharges charges = context.Router.Charges(access, table);
             charges.Count(id);
-            ApiError error = charges.Throttled(
-                new Throttle(ThrottleCause.Overload) { Index = id }, !access.Permit.IsReadOnly, key: default);
+            ApiError error = charges.Shed(id, !access.Permit.IsReadOnly, Math.Min(items, Limits.BatchGetKeysMax));
             first ??= error;
         }
 
@@ -76,12 +76,33 @@ internal sealed class EarlyThrottle(ItemContext context, PolicyAction action)
     private static ReadOnlyMemory<byte> TextOf(ref Utf8JsonReader json, ReadOnlyMemory<byte> body)
         => body.Slice((int)json.TokenStartIndex + 1, json.ValueSpan.Length);
 
-    private bool IsClosed(ReadOnlyMemory<byte> name)
-        => TableLookup.Find(context.Router.Catalog.Current, context.Router.Options, name, all: false)
+    /// <summary>Skips a table's part of a batch, which is a list of writes or has a list of keys.</summary>
+    private static int CountItems(ref Utf8JsonReader json)
+    {
+        int items = 0, depth = json.CurrentDepth;
+        bool hasParts = json.TokenType is JsonTokenType.StartObject or JsonTokenType.StartArray;
+        while (hasParts && json.Read() && json.CurrentDepth > depth)
+        {
+            if (json.TokenType == JsonTokenType.StartObject)
+            {
+                items++;
+                json.Skip();
+            }
+            else if (json.TokenType == JsonTokenType.PropertyName && !json.ValueSpan.SequenceEqual("Keys"u8))
+            {
+                json.Skip();
+            }
+        }
+
+        return items;
+    }
+
+    private bool IsClosed(NamedTable named)
+        => TableLookup.Find(context.Router.Catalog.Current, context.Router.Options, named.Name, all: false)
             is { NameError: null, Missing: null } table && _meters.Of(table.Schema).IsShed;
 
     /// <returns>The name of the index, or null.</returns>
-    private string? ReadNames(ReadOnlyMemory<byte> body, List<ReadOnlyMemory<byte>> tables)
+    private string? ReadNames(ReadOnlyMemory<byte> body, List<NamedTable> tables)
     {
         string? index = null;
         Utf8JsonReader json = JsonText.Read(body.Span);
@@ -92,15 +113,18 @@ internal sealed class EarlyThrottle(ItemContext context, PolicyAction action)
             json.Read();
             if (_isBatch && json.TokenType == JsonTokenType.StartObject && member.SequenceEqual("RequestItems"u8))
             {
-                for (; json.Read() && json.TokenType == JsonTokenType.PropertyName; json.Skip())
+                while (tables.Count <= Limits.BatchGetKeysMax && json.Read()
+                    && json.TokenType == JsonTokenType.PropertyName)
                 {
-                    tables.Add(TextOf(ref json, body));
+                    ReadOnlyMemory<byte> name = TextOf(ref json, body);
+                    json.Read();
+                    tables.Add(new(name, CountItems(ref json)));
                 }
             }
             else if (!_isBatch && json.TokenType == JsonTokenType.String && member.SequenceEqual("TableName"u8))
             {
                 tables.Clear();
-                tables.Add(TextOf(ref json, body));
+                tables.Add(new(TextOf(ref json, body), Items: 1));
             }
             else if (_readsIndexes && json.TokenType == JsonTokenType.String && member.SequenceEqual("IndexName"u8))
             {
@@ -112,4 +136,6 @@ internal sealed class EarlyThrottle(ItemContext context, PolicyAction action)
 
         return index;
     }
+
+    private readonly record struct NamedTable(ReadOnlyMemory<byte> Name, int Items);
 }

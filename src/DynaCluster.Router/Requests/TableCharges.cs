@@ -73,6 +73,18 @@ internal readonly struct TableCharges(RouterContext router, TableMeter meter, Me
         return Describe(meter.CountThrottled(operation, throttle, isWrite), isWrite);
     }
 
+    /// <summary>Counts the items of a request that is rejected before its keys are known.</summary>
+    public ApiError Shed(uint index, bool isWrite, int items)
+    {
+        Throttle throttle = new(ThrottleCause.Overload) { Index = index };
+        for (int item = 1; item < items; item++)
+        {
+            meter.CountThrottled(operation, throttle, isWrite);
+        }
+
+        return Throttled(throttle, isWrite, key: default);
+    }
+
     public ApiError Describe(Throttle throttle, bool isWrite)
     {
         TableDefinition table = meter.Definition;

@@ -43,13 +43,31 @@ public sealed class EarlyThrottleTests : IDisposable
     [InlineData("DeleteItem", Get)]
     [InlineData("Scan", """{"TableName":"closed","IndexName":"by-g"}""")]
     [InlineData("BatchGetItem", """{"RequestItems":{"closed":{"Keys":[{"k":{"S":"a"}}]}}}""")]
-    public async Task The_error_is_that_of_a_parsed_request(string operation, string body)
+    [InlineData("BatchGetItem", """
+        {"RequestItems":{"closed":{"ExpressionAttributeNames":{"#k":"k"},"ProjectionExpression":"#k",
+         "Keys":[{"k":{"S":"a"}},{"k":{"S":"b"}}]}}}
+        """)]
+    [InlineData("BatchWriteItem", """
+        {"RequestItems":{"closed":[{"DeleteRequest":{"Key":{"k":{"S":"a"}}}},{"PutRequest":{"Item":{"k":{"S":"b"}}}}]}}
+        """)]
+    public async Task The_error_and_the_count_are_those_of_a_parsed_request(string operation, string body)
     {
         await CloseAsync();
+        long Count() => Meters.All.SelectMany(meter => meter.Resources)
+            .Sum(one => one.Cells.Sum(Slots.Throttled(Enum.Parse<MeteredOperation>(operation))));
         DoorAnswer early = await _bed.SendAsync(_bed.Request(_bed.Writer, operation, body));
+        long counted = Count();
         Meters.IsShedding = false;
         DoorAnswer late = await _bed.SendAsync(_bed.Request(_bed.Writer, operation, body));
-        Assert.Equal((Throttled, late.Text), (early.Error, early.Text));
+        Assert.Equal((Throttled, late.Text, Count() - counted), (early.Error, early.Text, counted));
+    }
+
+    [Fact]
+    public async Task A_batch_with_too_many_tables_is_left_to_the_operation()
+    {
+        await CloseAsync();
+        string body = $"{{\"RequestItems\":{{{string.Join(',', Enumerable.Repeat("\"closed\":{}", 101))}}}}}";
+        Assert.Equal(Invalid, (await _bed.SendAsync(_bed.Request(_bed.Writer, "BatchGetItem", body))).Error);
     }
 
     [Fact]
