@@ -191,6 +191,7 @@ internal sealed class PlainConnection : PlainRequest, IDisposable
         _unread.Start += _head.Length;
         (_bodyLeft, _hasResponded, _closes) = (_head.ContentLength, false, _head.Closes || _service.IsClosing);
         bool isSmall = InlineRequests.IsSmall(_bodyLeft, this[InlineRequests.TargetHeader]);
+        _connection.Socket.RunsInline &= isSmall; // its body must not resume a large request on the loop
         if (!isSmall && SocketThreads.IsCurrent)
         {
             await Task.Yield();

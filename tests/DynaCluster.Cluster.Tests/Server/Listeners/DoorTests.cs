@@ -20,7 +20,7 @@ public sealed class DoorTests(SharedServer shared) : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact(Explicit = true)]
-    public async Task New_clients_get_in_beside_more_idle_connections_than_a_door_may_have()
+    public async Task HazardL2_New_clients_get_in_beside_more_idle_connections_than_a_listener_may_have()
     {
         await using ServerProcess server = await ServerProcess.StartAsync(
             _folder.Path, prefix: ["/bin/sh", "-c", $"ulimit -n {OpenFilesMax} && exec \"$@\"", "sh"]);

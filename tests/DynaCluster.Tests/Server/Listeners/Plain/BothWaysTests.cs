@@ -1,8 +1,13 @@
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json.Nodes;
+using DynaCluster.Protocol;
 using DynaCluster.Protocol.Security;
 using DynaCluster.Router.Http;
+using DynaCluster.Server.Listeners.Plain;
+using DynaCluster.Telemetry.Audit;
 using DynaCluster.Tests.Router.Identity;
+using DynaCluster.Tests.Storage;
 
 namespace DynaCluster.Tests.Server.Listeners.Plain;
 
@@ -43,6 +48,38 @@ public sealed class BothWaysTests : IDisposable
     public Task HazardL1_A_million_mutations_get_the_same_responses()
         => Task.WhenAll(Enumerable.Range(10, 8).Select(seed => CompareAsync(seed, count: 125_000, tls: false)));
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task HazardL4_An_open_connection_sees_a_changed_policy_and_a_deleted_key(bool isDirect)
+    {
+        DynamoEndpoint endpoint = new(_gate.Router.Context) { Gate = _gate.Gate };
+        await using ListenerBed bed =
+            await ListenerBed.StartAsync(endpoint, isDirect ? new(endpoint, [], false, default) : null);
+        await using Stream client = await bed.ConnectAsync();
+        string request = Sign("ListTables", "{}");
+        Assert.Contains("200 OK", await ListenerBed.CallAsync(client, request));
+        Assert.Contains("InvalidSignature", await ListenerBed.CallAsync(client, request.Replace("db.example", "other")));
+
+        AccessRecord user = new() { Kind = AccessKind.User, Name = "reader" };
+        user.InlinePolicies["none"] = """{"Statement":{"Effect":"Deny","Action":"*","Resource":"*"}}""";
+        AccessChange denial = new() { Action = AccessAction.Update, Record = user };
+        Assert.Null(_gate.Change(new IdentityChange { Access = new() { Changes = { denial } } }));
+        Assert.Contains("AccessDenied", await ListenerBed.CallAsync(client, request));
+
+        Assert.Null(_gate.Change(new IdentityChange { DeleteKey = _gate.Reader.KeyId }));
+        Assert.Contains("UnrecognizedClient", await ListenerBed.CallAsync(client, request));
+        Assert.Equal(isDirect ? 0 : 4, bed.KestrelRequests);
+    }
+
+    [Fact]
+    public async Task Both_ways_write_the_same_audit_lines()
+    {
+        string[] expected = await AuditAsync(isDirect: false);
+        Assert.Equal(2, expected.Count(line => line.Contains("127.0.0.1", StringComparison.Ordinal)));
+        Assert.Equal(expected, await AuditAsync(isDirect: true));
+    }
+
     public void Dispose() => _gate.Dispose();
 
     private static string Mutate(string request, Random random)
@@ -81,6 +118,28 @@ public sealed class BothWaysTests : IDisposable
         return [.. cuts.Order().Zip(cuts.Order().Skip(1), (from, to) => text[from..to])];
     }
 
+    /// <returns>The lines of an allowed and a denied request, without their ids.</returns>
+    private async Task<string[]> AuditAsync(bool isDirect)
+    {
+        using TemporaryFolder folder = new();
+        using AuditLog log =
+            new(new(() => AuditMode.All, folder.Path, "us-east-1", "000000000000"), _gate.Time, new Random(1));
+        DynamoEndpoint endpoint =
+            new(_gate.Router.Context) { Gate = new(_gate.State, _gate.Router.Context.Options) { Audit = log } };
+        await using ListenerBed bed =
+            await ListenerBed.StartAsync(endpoint, isDirect ? new(endpoint, [], false, default) : null);
+        string requests = Sign("ListTables", "{}") + Sign("DeleteTable", """{"TableName":"orders"}""");
+        await bed.ExchangeAsync([requests.Replace("\r\nhost:", "\r\nUser-Agent: agent/1\r\nhost:")], tls: true);
+        log.Dispose();
+        await ListenerBed.UntilAsync(() => log.Written == 2);
+        return [.. Directory.GetFiles(folder.Path).SelectMany(File.ReadLines).Select(line =>
+        {
+            JsonObject fields = JsonNode.Parse(line)!.AsObject();
+            Assert.True(fields.Remove("eventID") && fields.Remove("requestID"));
+            return fields.ToJsonString();
+        }).Order()];
+    }
+
     private async Task CompareAsync(int seed, int count, bool tls)
     {
         DynamoEndpoint endpoint = new(_gate.Router.Context) { Gate = _gate.Gate };
@@ -112,9 +171,14 @@ public sealed class BothWaysTests : IDisposable
             2 => ("DescribeTable", $$"""{"TableName":"{{new string('!', 1000)}}"}"""),
             _ => ("ListTables", "{}"),
         };
+        return Sign(operation, body, keepsAlive: random.Next(4) == 0);
+    }
+
+    private string Sign(string operation, string body, bool keepsAlive = false)
+    {
         (string Name, string Value)[] signed =
         [
-            .. random.Next(4) == 0 ? [("connection", "Keep-Alive")] : Array.Empty<(string, string)>(),
+            .. keepsAlive ? [("connection", "Keep-Alive")] : Array.Empty<(string, string)>(),
             ("content-length", $"{body.Length}"), ("content-type", "application/x-amz-json-1.0"),
             ("host", "db.example"), ("x-amz-date", SigV4.TimeOf(_gate.Time.GetUtcNow())),
             ("x-amz-target", $"DynamoDB_20120810.{operation}"),

@@ -91,6 +91,15 @@ internal sealed partial class ListenerBed : IAsyncDisposable
         return head + Encoding.Latin1.GetString(body);
     }
 
+    public static async Task UntilAsync(Func<bool> isDone)
+    {
+        for (int wait = 0; !isDone(); wait++)
+        {
+            Assert.True(wait < 6000, "The condition has not become true.");
+            await Task.Delay(TimeSpan.FromMilliseconds(10), TimeProvider.System, Token);
+        }
+    }
+
     public async Task<Stream> ConnectAsync(bool tls = false) => await SecureAsync(await OpenAsync(), tls);
 
     /// <summary>Sends the pieces one by one on a new connection, half-closes it, and reads all responses.</summary>

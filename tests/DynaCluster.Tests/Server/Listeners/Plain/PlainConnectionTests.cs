@@ -145,15 +145,6 @@ public sealed class PlainConnectionTests : IAsyncLifetime
 
     private static string Padded(int bytes) => $"{{\"Unknown\":\"{new string('a', bytes)}\"}}";
 
-    private static async Task UntilAsync(Func<bool> isDone)
-    {
-        for (int wait = 0; !isDone(); wait++)
-        {
-            Assert.True(wait < 6000, "The condition has not become true.");
-            await Task.Delay(TimeSpan.FromMilliseconds(10), TimeProvider.System, TestContext.Current.CancellationToken);
-        }
-    }
-
     private Task PassTimeUntilAsync(Func<bool> isDone) => UntilAsync(() =>
     {
         _time.Advance(Limits.HttpIdleDuration);
