@@ -77,9 +77,13 @@ function init(args)
   math.randomseed(number * 7919)
   if env("REQUEST_FILE", "") ~= "" then
     local shares, at = inOrder and #words(env("ENDPOINTS")) or 1, 0
-    for one in assert(io.open(env("REQUEST_FILE"))):read("*a"):gmatch("%Z+") do
+    -- wrk starts each thread before it prepares the next, so this must be quick: a pattern would take seconds.
+    local text, first = assert(io.open(env("REQUEST_FILE"))):read("*a"), 1
+    while first <= #text do
+      local zero = text:find("\0", first, true) or #text + 1
       at = at + 1
-      if at % shares == number % shares then requests[#requests + 1] = one end
+      if at % shares == number % shares then requests[#requests + 1] = text:sub(first, zero - 1) end
+      first = zero + 1
     end
     pool = #requests
     return
