@@ -10,6 +10,11 @@ public static class SocketThreads
     [field: ThreadStatic]
     public static bool IsCurrent { get; set; }
 
+    /// <summary>Whether this thread's request has begun to wait for this node's disk. Unlike requests that wait for a
+    /// sequencer or another node, such requests gain nothing from running side by side on the thread pool.</summary>
+    [field: ThreadStatic]
+    public static bool WaitsForDisk { get; set; }
+
     /// <summary>The queue of the clients that these threads pass on to the thread pool, which takes a few at a time. If
     /// each were a work item, every step of a Raft heartbeat would wait behind all of them during an overload.
     /// </summary>

@@ -380,9 +380,12 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
         uint table, TRequest request, Func<PartitionState, TRequest, IGroupAnswer> read,
         IReadOnlyList<StoredKey> missed)
         where TRequest : IGroupRequest
-        => core.Reads.IsFull(table)
+    {
+        SocketThreads.WaitsForDisk = true;
+        return core.Reads.IsFull(table)
             ? new ValueTask<IGroupAnswer>(request.Refused(RequestErrors.Busy()))
             : new ValueTask<IGroupAnswer>(core.Reads.RunOnDiskAsync(table, () => read(State, request), missed));
+    }
 
     /// <summary>
     /// Checks whether this replica may serve a read. A strongly consistent read must pass the read barrier on a leader

@@ -24,9 +24,9 @@ internal static class InlineRequests
             return SocketThreads.IsCurrent ? RunOnPoolAsync(context, next) : next(context);
         }
 
-        long begun = TimeProvider.System.GetTimestamp();
+        long begun = BeginRun();
         Task running = next(context);
-        NoteRun(stream, running.IsCompleted, begun);
+        NoteRun(stream, isSmall: true, running.IsCompleted, begun);
         return running;
     }
 
@@ -34,16 +34,23 @@ internal static class InlineRequests
         => contentLength <= Limits.InlineRequestBytesMax && target is Prefix + "GetItem" or Prefix + "Query"
             or Prefix + "PutItem" or Prefix + "UpdateItem" or Prefix + "DeleteItem";
 
+    /// <returns>The time for <see cref="NoteRun"/>, which the same thread calls.</returns>
+    public static long BeginRun()
+    {
+        SocketThreads.WaitsForDisk = false;
+        return TimeProvider.System.GetTimestamp();
+    }
+
     /// <summary>
     /// The client's next request is probably like this small one. After slow ones, such as queries that have skipped
     /// many deleted items, the next must not block the loop. A single one may only have been preempted. After one that
     /// waited for a sequencer or another node, the next can share a log entry or a message with other requests that the
     /// thread pool runs at the same time.
     /// </summary>
-    public static void NoteRun(LoopStream stream, bool isCompleted, long begun)
+    public static void NoteRun(LoopStream stream, bool isSmall, bool isCompleted, long begun)
     {
         bool isSlow = TimeProvider.System.GetElapsedTime(begun) >= Limits.InlineRequestDuration;
-        stream.RunsInline = isCompleted && !(isSlow && stream.WasSlow);
+        stream.RunsInline = isSmall && (isCompleted || SocketThreads.WaitsForDisk) && !(isSlow && stream.WasSlow);
         stream.WasSlow = isSlow;
     }
 

@@ -197,9 +197,9 @@ internal sealed class PlainConnection : PlainRequest, IDisposable
             await Task.Yield();
         }
 
-        long begun = TimeProvider.System.GetTimestamp();
+        long begun = InlineRequests.BeginRun();
         ValueTask running = _service.HandleAsync(this);
-        InlineRequests.NoteRun(_connection.Socket, isSmall && running.IsCompleted, begun);
+        InlineRequests.NoteRun(_connection.Socket, isSmall, running.IsCompleted, begun);
         await running;
     }
 
