@@ -10,7 +10,11 @@ namespace DynaCluster.Bench.Capacity;
 /// </param>
 internal sealed record MixedResult(
     double Offered, double Served, double Goodput, double Throttled, double Unsent, long Failed, double P50,
-    double P99);
+    double P99)
+{
+    /// <summary>The capacity units of the requests that succeeded after more than a second.</summary>
+    public double Late { get; init; }
+}
 
 /// <summary>
 /// An open-loop load of reads, writes and scans on the table "items", and point reads of the table "quiet" from one
@@ -50,7 +54,10 @@ internal sealed class MixedLoad(Target target, int keys) : IDisposable
         return new MixedResult(
             rate, counts.Served / measured, counts.Units / measured, counts.Throttled / measured,
             counts.Unsent / measured,
-            counts.Failed, latencies[latencies.Length / 2], latencies[latencies.Length * 99 / 100]);
+            counts.Failed, latencies[latencies.Length / 2], latencies[latencies.Length * 99 / 100])
+        {
+            Late = counts.LateUnits / measured,
+        };
     }
 
     public void Dispose()
@@ -105,7 +112,8 @@ internal sealed class MixedLoad(Target target, int keys) : IDisposable
             int status = await connection.CallAsync(request);
             counts.Add(ref status == 200 ? ref counts.Served : ref status == 400 ? ref counts.Throttled
                 : ref counts.Failed, 1);
-            counts.Add(ref counts.Units, status == 200 && counts.Now - begun <= 1 ? units : 0);
+            bool isLate = counts.Now - begun > 1;
+            counts.Add(ref isLate ? ref counts.LateUnits : ref counts.Units, status == 200 ? units : 0);
             if (status >= 500)
             {
                 CountError(connection.Body);
@@ -151,6 +159,7 @@ internal sealed class MixedLoad(Target target, int keys) : IDisposable
     {
         public long Served;
         public long Units;
+        public long LateUnits;
         public long Throttled;
         public long Unsent;
         public long Failed;

@@ -20,7 +20,8 @@ internal static class OverloadTrial
         using MixedLoad load = new(trio.Target, Keys);
         await load.RunAsync(300, seconds);
         int ended = trio.CountEndedLeaderships();
-        Console.WriteLine("      offered/s  served/s  good units/s  throttled/s  unsent/s  quiet p50 ms  quiet p99 ms");
+        Console.WriteLine(
+            "      offered/s  served/s  good units/s  late units/s  throttled/s  unsent/s  quiet p50 ms  quiet p99 ms");
         MixedResult idle = Print(await load.RunAsync(0, seconds));
         List<MixedResult> steps = [];
         for (double rate = 500; steps is not [.., var last] || last.Served > 0.9 * last.Offered; rate *= 1.25)
@@ -50,7 +51,8 @@ internal static class OverloadTrial
     private static MixedResult Print(MixedResult one)
     {
         Console.WriteLine(FormattableString.Invariant($"{one.Offered,15:F0}{one.Served,10:F0}{one.Goodput,14:F0}")
-            + FormattableString.Invariant($"{one.Throttled,13:F0}{one.Unsent,10:F0}{one.P50,14:F2}{one.P99,14:F2}"));
+            + FormattableString.Invariant($"{one.Late,14:F0}{one.Throttled,13:F0}{one.Unsent,10:F0}")
+            + FormattableString.Invariant($"{one.P50,14:F2}{one.P99,14:F2}"));
         return one;
     }
 }

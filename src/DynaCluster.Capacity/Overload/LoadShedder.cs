@@ -14,6 +14,9 @@ internal readonly record struct LoadSample(
 {
     /// <summary>The requests that have run on <see cref="SocketThreads"/>, and so were not delayed.</summary>
     public long InlineRequests { get; init; }
+
+    /// <summary>How long the waiting large reads need to start, at the rate of this sample.</summary>
+    public TimeSpan LargeReadWait { get; init; }
 }
 
 /// <summary>
@@ -38,6 +41,10 @@ internal sealed class LoadShedder(TableMeters meters, Func<bool> isAlone)
     private const int LargeReadsOverloaded = 16;
     private const double OpenMin = 0.05;
 
+    /// <summary>A page can wait twice, to be read and to be encoded, and clients give up after about a second.
+    /// </summary>
+    private static readonly TimeSpan s_largeReadWaitMax = TimeSpan.FromMilliseconds(150);
+
     private readonly Dictionary<TableMeter, Share> _shares = [];
 
     /// <summary>The requests that have been started from the queues since the delay began.</summary>
@@ -55,7 +62,7 @@ internal sealed class LoadShedder(TableMeters meters, Func<bool> isAlone)
         _delayedRequests = isDelayed ? _delayedRequests + queued : 0;
         bool isOverloaded = sample.Processors >= BusyProcessors && (active.Length > 1 || !isAlone())
             && ((sample.DelayMin > Overloaded && backlog >= BacklogRequests && _delayedRequests > BurstRequests)
-                || sample.LargeReads >= LargeReadsOverloaded);
+                || sample.LargeReads >= LargeReadsOverloaded || AreLargeReadsLate(sample));
         if (isOverloaded)
         {
             foreach (Share share in AboveFairShare(active))
@@ -93,6 +100,11 @@ internal sealed class LoadShedder(TableMeters meters, Func<bool> isAlone)
             }
         }
     }
+
+    /// <summary>If callbacks are prompt, the reads wait for the disk, and throttling would not help the others.
+    /// </summary>
+    private static bool AreLargeReadsLate(LoadSample sample) => sample.LargeReads >= LargeReadsOverloaded / 4
+        && sample.LargeReadWait > s_largeReadWaitMax && sample.DelayMax > Calm;
 
     private static IEnumerable<Share> AboveFairShare(Share[] active)
     {

@@ -116,7 +116,7 @@ internal sealed partial class LoadWatch(TableMeters meters, ReadScheduler largeR
     internal LoadSample Measure()
     {
         (long begun, TimeSpan used) = (context.Time.GetTimestamp(), Environment.CpuUsage.TotalTime);
-        long inline = SocketThreads.Requests;
+        (long inline, long started) = (SocketThreads.Requests, largeReads.Started);
         (TimeSpan least, TimeSpan most, int waiting) = (TimeSpan.MaxValue, TimeSpan.Zero, int.MaxValue);
         do
         {
@@ -151,6 +151,7 @@ internal sealed partial class LoadWatch(TableMeters meters, ReadScheduler largeR
             (double)waiting / Environment.ProcessorCount)
         {
             InlineRequests = SocketThreads.Requests - inline,
+            LargeReadWait = duration * waiting / Math.Max(1, largeReads.Started - started),
         };
     }
 }

@@ -9,6 +9,9 @@ public class ReadScheduler
     /// <summary>The reads that wait for a thread.</summary>
     public int Waiting { get; protected set; }
 
+    /// <summary>The reads that have left the queue.</summary>
+    public long Started { get; protected set; }
+
     /// <summary>Whether so many reads of a table are waiting that further requests should be rejected.</summary>
     public virtual bool IsFull(uint table) => false;
 

@@ -161,6 +161,7 @@ public sealed class ReadPool(int threadsMax, int largeReadsMax = 1) : ReadSchedu
 
             Action read = last.Queue.Dequeue();
             (last.IsReady, last.Running, Running, Waiting) = (false, last.Running + 1, Running + 1, Waiting - 1);
+            Started++;
             EnqueueIfReady(last);
             return read;
         }

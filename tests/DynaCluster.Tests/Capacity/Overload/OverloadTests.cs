@@ -50,6 +50,24 @@ public sealed class OverloadTests
         Assert.Equal([1], Run(2, s_overloaded with { LargeReads = 20 }, (quiet, 5)));
     }
 
+    [Theory]
+    [InlineData(4, 200, 30, true)]
+    [InlineData(3, 200, 30, false)]
+    [InlineData(4, 100, 30, false)]
+    [InlineData(4, 200, 1, false)]
+    public void A_short_queue_of_large_reads_is_an_overload_if_busy_processors_make_it_slow(
+        int reads, int waitMilliseconds, int delayMilliseconds, bool isThrottled)
+    {
+        _isAlone = false;
+        LoadSample sample = s_calm with
+        {
+            LargeReads = reads,
+            LargeReadWait = TimeSpan.FromMilliseconds(waitMilliseconds),
+            DelayMax = TimeSpan.FromMilliseconds(delayMilliseconds),
+        };
+        Assert.Equal(isThrottled, Run(3, sample, (Table("scanned", 0), 100))[0] < 1);
+    }
+
     [Fact]
     public void HazardK10_a_table_within_its_provision_is_throttled_last()
     {
