@@ -46,6 +46,7 @@ public static class GrpcListener
             _ => new ReflectionV1ServiceImpl([.. services.SelectMany(s => s.Descriptors())]));
         builder.Services.AddSingleton(_ => new ReflectionServiceImpl([.. services.SelectMany(s => s.Descriptors())]));
         WebApplication app = builder.Build();
+        app.Use((context, next) => context.Request.Path == "/" ? RejectHttpApiAsync(context.Response) : next(context));
         app.Use(gate.ServeAsync);
         HttpHost.FollowTraces(app);
         ServiceRoutes.Map(app, mapsOnFirstCall, routes =>
@@ -59,5 +60,13 @@ public static class GrpcListener
             routes.MapGrpcService<ReflectionServiceImpl>(); // some tools still use v1alpha
         });
         return app;
+    }
+
+    /// <summary>A gRPC error has the status 200, which a client of the HTTP API would take for a success.</summary>
+    private static Task RejectHttpApiAsync(HttpResponse response)
+    {
+        response.StatusCode = StatusCodes.Status505HttpVersionNotsupported;
+        response.ContentType = "text/plain";
+        return response.WriteAsync("HTTP/2 is only for gRPC. Send this request to the HTTP port with HTTP/1.1.\n");
     }
 }

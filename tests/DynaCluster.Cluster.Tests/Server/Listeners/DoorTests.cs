@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Net;
 using System.Net.Sockets;
 using Amazon.DynamoDBv2;
 using DynaCluster.Cluster.Tests.Fixtures;
@@ -41,6 +42,21 @@ public sealed class DoorTests(SharedServer shared) : IDisposable
         {
             idle.ForEach(static connection => connection.Dispose());
         }
+    }
+
+    [Fact]
+    public async Task A_request_of_the_http_api_over_http2_gets_an_error_status()
+    {
+        using HttpClient http = new()
+        {
+            DefaultRequestVersion = HttpVersion.Version20,
+            DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact,
+            DefaultRequestHeaders = { { "X-Amz-Target", "DynamoDB_20120810.ListTables" } },
+        };
+        using StringContent body = new("{}", encoding: null, "application/x-amz-json-1.0");
+        using HttpResponseMessage response = await http.PostAsync(new Uri(shared.Server.Endpoint), body, Token);
+        Assert.Equal(HttpStatusCode.HttpVersionNotSupported, response.StatusCode);
+        Assert.Contains("HTTP/1.1", await response.Content.ReadAsStringAsync(Token));
     }
 
     [Fact]
