@@ -261,6 +261,11 @@ internal sealed class PlainConnection : PlainRequest, IDisposable
                 ? count
                 : throw new EndOfStreamException();
         }
+        catch (EndOfStreamException)
+        {
+            NoteEnd("unexpected_end_of_request_content");
+            throw;
+        }
         catch (OperationCanceledException) when (token.IsCancellationRequested && allowed != Limits.HttpBodyDuration)
         {
             NoteEnd("min_request_body_data_rate");

@@ -28,6 +28,7 @@ public sealed class PlainService(
     internal ConnectionDelegate Precede(ConnectionDelegate kestrel, Meter meter)
     {
         Counter<long> handovers = meter.Counter<long>(OperationMetricList.HttpHandovers);
+        handovers.Add(0);
         return async connection =>
         {
             if (await ServePlainAsync((LoopConnection)connection))
