@@ -9,13 +9,13 @@ public sealed partial class OptionsBinder
         long? memory = Size(OptionTable.Memory);
         if (memory < MemoryShares.LimitMin)
         {
-            Fault(OptionTable.Memory, "must be at least 512MiB");
+            Fault(OptionTable.Memory, "must be at least 512MiB, which is 537MB");
         }
 
         long? cache = Size(OptionTable.Cache);
         if (cache < Limits.CacheBytesMin)
         {
-            Fault(OptionTable.Cache, "must be at least 1MiB");
+            Fault(OptionTable.Cache, "must be at least 1MiB, or be left out for no cache");
         }
         else if (cache is not null && !options.IsRouter)
         {
