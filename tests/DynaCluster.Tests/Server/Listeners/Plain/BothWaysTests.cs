@@ -59,7 +59,7 @@ public sealed class BothWaysTests : IDisposable
         await using Stream client = await bed.ConnectAsync();
         string request = Sign("ListTables", "{}");
         Assert.Contains("200 OK", await ListenerBed.CallAsync(client, request));
-        Assert.Contains("InvalidSignature", await ListenerBed.CallAsync(client, request.Replace("db.example", "other")));
+        Assert.Contains("InvalidSignature", await ListenerBed.CallAsync(client, request.Replace("db.", "x.")));
 
         AccessRecord user = new() { Kind = AccessKind.User, Name = "reader" };
         user.InlinePolicies["none"] = """{"Statement":{"Effect":"Deny","Action":"*","Resource":"*"}}""";
