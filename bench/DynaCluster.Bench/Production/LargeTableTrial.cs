@@ -14,7 +14,7 @@ internal sealed class LargeTableTrial(int pairs, int seconds)
     private const int BatchItems = 25;
     private const int Loaders = 9;
 
-    /// <summary>More than three nodes serve here, so that no run repeats its requests.</summary>
+    /// <summary>It exceeds the throughput of the cluster, so that no run repeats its requests.</summary>
     private const int RequestsPerSecondMax = 40_000;
 
     private static readonly int s_items =
