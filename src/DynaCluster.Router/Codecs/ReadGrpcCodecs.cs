@@ -109,6 +109,8 @@ internal static class ReadGrpcCodecs
                 rest = rest[length..];
             }
         }
+
+        done.Page.ReleaseItems();
     }
 
     private static AttributeMap? LastKeyOf(RangePage page)

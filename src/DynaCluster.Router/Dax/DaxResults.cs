@@ -95,6 +95,7 @@ internal sealed class DaxResults
         {
             Name(Field.Items);
             WritePage(call.Table, page);
+            page.ReleaseItems();
         }
 
         Name(Field.Count);
