@@ -10,10 +10,11 @@ using DynaCluster.Router.Json;
 namespace DynaCluster.Router.Requests;
 
 /// <summary>
-/// Throttles a JSON request whose tables an overloaded node has all closed, and reads only their names for that. In
+/// Throttles a JSON request for tables that an overloaded node has closed, and reads only their names for that. In
 /// every doubtful case it leaves the decision to the operation. Thread-safe.
 /// </summary>
-internal sealed class EarlyThrottle(ItemContext context, PolicyAction action)
+/// <param name="action">Null for a transaction, whose parts have their own.</param>
+internal sealed class EarlyThrottle(ItemContext context, PolicyAction? action)
 {
     private static readonly string[] s_operations =
         ["GetItem", "PutItem", "UpdateItem", "DeleteItem", "Query", "Scan", "BatchGetItem", "BatchWriteItem"];
@@ -22,9 +23,11 @@ internal sealed class EarlyThrottle(ItemContext context, PolicyAction action)
     private readonly bool _isBatch = action == ItemActions.BatchGetItem || action == ItemActions.BatchWriteItem;
     private readonly bool _readsIndexes = action == ItemActions.Query || action == ItemActions.Scan;
 
-    /// <returns>Null for transactions and statements, whose actions are known only after parsing.</returns>
+    /// <returns>Null if the operation is always parsed first.</returns>
     public static EarlyThrottle? Of(string operation, ItemContext context)
-        => s_operations.Contains(operation) ? new(context, PolicyAction.Of(operation)) : null;
+        => s_operations.Contains(operation) ? new(context, PolicyAction.Of(operation))
+            : operation is "TransactGetItems" or "TransactWriteItems" ? new(context, action: null)
+            : null;
 
     /// <returns>Null if the operation must run.</returns>
     public ApiError? Find(RequestBody body, RequestAccess access)
@@ -36,16 +39,24 @@ internal sealed class EarlyThrottle(ItemContext context, PolicyAction action)
 
         List<NamedTable> names = new(1);
         string? index = ReadNames(body.Memory, names);
-        if (names.Count is 0 or > Limits.BatchGetKeysMax || !names.TrueForAll(IsClosed))
+
+        // A batch can succeed in part. A transaction's admission ends at its first closed table.
+        int deciding = action is null ? 1 : names.Count;
+        if (names.Count is 0 or > Limits.BatchGetKeysMax || !names.Take(deciding).All(IsClosed))
         {
             return null;
+        }
+
+        if (action is null && names.Exists(named => named.Action == ItemActions.GetItem != access.Permit.IsReadOnly))
+        {
+            return null; // the action belongs to the other kind of transaction
         }
 
         var uses = new (TableSchema Table, uint Index, int Items)[names.Count];
         for (int at = 0; at < uses.Length; at++)
         {
             // A caller who may not use the table must not learn that it exists, or count as its load.
-            TableLookup table = context.FindTable(access, action, names[at].Name, index);
+            TableLookup table = context.FindTable(access, names[at].Action, names[at].Name, index);
             if (table.Missing is not null || access.HasItemConditions || FindIndex(table.Schema, index) is not { } id)
             {
                 access.Restart();
@@ -56,7 +67,7 @@ internal sealed class EarlyThrottle(ItemContext context, PolicyAction action)
         }
 
         ApiError? first = null;
-        foreach ((TableSchema table, uint id, int items) in uses)
+        foreach ((TableSchema table, uint id, int items) in uses.AsSpan(0, deciding))
         {
             TableCharges charges = context.Router.Charges(access, table);
             charges.Count(id);
@@ -97,6 +108,35 @@ internal sealed class EarlyThrottle(ItemContext context, PolicyAction action)
         return items;
     }
 
+    /// <summary>Reads a transaction's list, whose elements have the form {"Put": {"TableName": …}}.</summary>
+    private static void ReadActions(ref Utf8JsonReader json, ReadOnlyMemory<byte> body, List<NamedTable> tables)
+    {
+        PolicyAction? kind = null;
+        for (int depth = json.CurrentDepth; json.Read() && json.CurrentDepth > depth;)
+        {
+            if (json.TokenType == JsonTokenType.PropertyName && json.CurrentDepth == depth + 2)
+            {
+                kind = json.ValueSpan.SequenceEqual("Get"u8) ? ItemActions.GetItem
+                    : json.ValueSpan.SequenceEqual("Put"u8) ? ItemActions.PutItem
+                    : json.ValueSpan.SequenceEqual("Update"u8) ? ItemActions.UpdateItem
+                    : json.ValueSpan.SequenceEqual("Delete"u8) ? ItemActions.DeleteItem
+                    : json.ValueSpan.SequenceEqual("ConditionCheck"u8) ? ItemActions.ConditionCheckItem
+                    : null;
+            }
+            else if (json.TokenType == JsonTokenType.PropertyName)
+            {
+                if (kind is not null && tables.Count <= Limits.BatchGetKeysMax
+                    && json.ValueSpan.SequenceEqual("TableName"u8)
+                    && json.Read() && json.TokenType == JsonTokenType.String)
+                {
+                    tables.Add(new(TextOf(ref json, body), kind, Items: 1));
+                }
+
+                json.Skip();
+            }
+        }
+    }
+
     private bool IsClosed(NamedTable named)
         => TableLookup.Find(context.Router.Catalog.Current, context.Router.Options, named.Name, all: false)
             is { NameError: null, Missing: null } table && _meters.Of(table.Schema).IsShed;
@@ -111,20 +151,27 @@ internal sealed class EarlyThrottle(ItemContext context, PolicyAction action)
         {
             ReadOnlySpan<byte> member = json.ValueSpan;
             json.Read();
-            if (_isBatch && json.TokenType == JsonTokenType.StartObject && member.SequenceEqual("RequestItems"u8))
+            if (action is null)
+            {
+                if (json.TokenType == JsonTokenType.StartArray && member.SequenceEqual("TransactItems"u8))
+                {
+                    ReadActions(ref json, body, tables);
+                }
+            }
+            else if (_isBatch && json.TokenType == JsonTokenType.StartObject && member.SequenceEqual("RequestItems"u8))
             {
                 while (tables.Count <= Limits.BatchGetKeysMax && json.Read()
                     && json.TokenType == JsonTokenType.PropertyName)
                 {
                     ReadOnlyMemory<byte> name = TextOf(ref json, body);
                     json.Read();
-                    tables.Add(new(name, CountItems(ref json)));
+                    tables.Add(new(name, action, CountItems(ref json)));
                 }
             }
             else if (!_isBatch && json.TokenType == JsonTokenType.String && member.SequenceEqual("TableName"u8))
             {
                 tables.Clear();
-                tables.Add(new(TextOf(ref json, body), Items: 1));
+                tables.Add(new(TextOf(ref json, body), action, Items: 1));
             }
             else if (_readsIndexes && json.TokenType == JsonTokenType.String && member.SequenceEqual("IndexName"u8))
             {
@@ -137,5 +184,5 @@ internal sealed class EarlyThrottle(ItemContext context, PolicyAction action)
         return index;
     }
 
-    private readonly record struct NamedTable(ReadOnlyMemory<byte> Name, int Items);
+    private readonly record struct NamedTable(ReadOnlyMemory<byte> Name, PolicyAction Action, int Items);
 }

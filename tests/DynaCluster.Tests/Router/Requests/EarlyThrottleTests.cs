@@ -32,6 +32,13 @@ public sealed class EarlyThrottleTests : IDisposable
     [InlineData("BatchGetItem", """{"RequestItems":{"closed":{}}}""", Throttled)]
     [InlineData("BatchWriteItem", """{"RequestItems":{"closed":[]}}""", Throttled)]
     [InlineData("BatchWriteItem", """{"RequestItems":{"closed":[],"open":[]}}""", Invalid)]
+    [InlineData("TransactGetItems", """{"TransactItems":[{"Get":{"TableName":"closed"}}]}""", Throttled)]
+    [InlineData("TransactWriteItems", """{"TransactItems":[{"Get":{"TableName":"closed"}}]}""", Invalid)]
+    [InlineData("TransactWriteItems", """{"TransactItems":[{"Put":{"TableName":"open"}}]}""", Invalid)]
+    [InlineData("TransactWriteItems", """{"TransactItems":[{"Put":{"A":{"TableName":"closed"}}}]}""", Invalid)]
+    [InlineData("TransactWriteItems", """
+        {"TransactItems":[{"Update":{"Key":{},"TableName":"closed"}},{"ConditionCheck":{"TableName":"open"}}]}
+        """, Throttled)]
     public async Task Only_a_request_for_closed_tables_is_throttled_unparsed(string action, string body, string error)
     {
         await CloseAsync();
@@ -49,6 +56,11 @@ public sealed class EarlyThrottleTests : IDisposable
         """)]
     [InlineData("BatchWriteItem", """
         {"RequestItems":{"closed":[{"DeleteRequest":{"Key":{"k":{"S":"a"}}}},{"PutRequest":{"Item":{"k":{"S":"b"}}}}]}}
+        """)]
+    [InlineData("TransactGetItems", $$"""{"TransactItems":[{"Get":{{Get}} }]}""")]
+    [InlineData("TransactWriteItems", """
+        {"TransactItems":[{"Put":{"TableName":"closed","Item":{"k":{"S":"a"}}}},
+         {"Delete":{"TableName":"closed","Key":{"k":{"S":"b"}}}},{"Put":{"TableName":"open","Item":{"k":{"S":"a"}}}}]}
         """)]
     public async Task The_error_and_the_count_are_those_of_a_parsed_request(string operation, string body)
     {
@@ -70,8 +82,10 @@ public sealed class EarlyThrottleTests : IDisposable
         Assert.Equal(Invalid, (await _bed.SendAsync(_bed.Request(_bed.Writer, "BatchGetItem", body))).Error);
     }
 
-    [Fact]
-    public async Task A_caller_who_may_not_make_the_request_is_denied()
+    [Theory]
+    [InlineData("DeleteItem", Get)]
+    [InlineData("TransactWriteItems", $$"""{"TransactItems":[{"Delete":{{Get}} }]}""")]
+    public async Task A_caller_who_may_not_make_the_request_is_denied(string operation, string body)
     {
         await CloseAsync();
         AccessRecord user = new() { Kind = AccessKind.User, Name = "ann" };
@@ -85,7 +99,7 @@ public sealed class EarlyThrottleTests : IDisposable
         }));
         foreach (AccessCredentials key in (AccessCredentials[])[_bed.Reader, _bed.Add("ann", "")])
         {
-            Assert.Equal("AccessDeniedException", (await _bed.SendAsync(_bed.Request(key, "DeleteItem", Get))).Error);
+            Assert.Equal("AccessDeniedException", (await _bed.SendAsync(_bed.Request(key, operation, body))).Error);
         }
     }
 
