@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using DynaCluster.Model;
 using DynaCluster.Router.Http;
 using DynaCluster.Server.Listeners;
@@ -96,6 +97,26 @@ public sealed class PlainConnectionTests : IAsyncLifetime
         Task<string> rest = ReadToEndAsync(client);
         await PassTimeUntilAsync(() => rest.IsCompleted);
         Assert.Equal(expected, string.Concat((await rest).Take(12)));
+    }
+
+    [Fact]
+    public async Task HazardL2_A_truncated_body_labels_its_connection_in_the_metrics()
+    {
+        TaskCompletionSource<string> labels = new();
+        using MeterListener meters = new();
+        meters.InstrumentPublished = (instrument, listener) =>
+        {
+            if (instrument.Meter.Scope == _bed.Listener.Services.GetService(typeof(IMeterFactory))
+                && instrument.Name == "kestrel.connection.duration")
+            {
+                listener.EnableMeasurementEvents(instrument);
+            }
+        };
+        meters.SetMeasurementEventCallback<double>((_, _, tags, _) => labels.SetResult(string.Concat(tags.ToArray())));
+        meters.Start();
+        await _bed.ExchangeAsync([Request()[..^1]]);
+        await UntilAsync(() => labels.Task.IsCompleted);
+        Assert.Contains("[error.type, unexpected_end_of_request_content]", await labels.Task);
     }
 
     [Fact]
