@@ -66,6 +66,7 @@ internal sealed class EarlyThrottle(ItemContext context, PolicyAction? action)
             uses[at] = (table.Schema, id, names[at].Items);
         }
 
+        access.NamedTable = names[0].Name; // the access patterns show the rejection under this table
         ApiError? first = null;
         foreach ((TableSchema table, uint id, int items) in uses.AsSpan(0, deciding))
         {
