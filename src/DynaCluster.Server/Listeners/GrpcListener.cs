@@ -1,5 +1,6 @@
 using DynaCluster.Consensus.Ports;
 using DynaCluster.Model;
+using DynaCluster.Router.Grpc;
 using DynaCluster.Server.Security;
 using Grpc.Reflection;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -46,7 +47,7 @@ public static class GrpcListener
             _ => new ReflectionV1ServiceImpl([.. services.SelectMany(s => s.Descriptors())]));
         builder.Services.AddSingleton(_ => new ReflectionServiceImpl([.. services.SelectMany(s => s.Descriptors())]));
         WebApplication app = builder.Build();
-        app.Use((context, next) => context.Request.Path == "/" ? RejectHttpApiAsync(context.Response) : next(context));
+        app.Use((context, next) => IsCall(context.Request) ? next(context) : RejectHttpApiAsync(context.Response));
         app.Use(gate.ServeAsync);
         HttpHost.FollowTraces(app);
         ServiceRoutes.Map(app, mapsOnFirstCall, routes =>
@@ -62,7 +63,10 @@ public static class GrpcListener
         return app;
     }
 
-    /// <summary>A gRPC error has the status 200, which a client of the HTTP API would take for a success.</summary>
+    private static bool IsCall(HttpRequest request) => request.Path.Value == ForwardingReceiver.Path
+        || request.ContentType?.StartsWith("application/grpc", StringComparison.OrdinalIgnoreCase) == true;
+
+    /// <summary>A gRPC error has the status 200, which a client or a health check would take for a success.</summary>
     private static Task RejectHttpApiAsync(HttpResponse response)
     {
         response.StatusCode = StatusCodes.Status505HttpVersionNotsupported;

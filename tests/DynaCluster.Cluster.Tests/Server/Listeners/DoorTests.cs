@@ -44,8 +44,10 @@ public sealed class DoorTests(SharedServer shared) : IDisposable
         }
     }
 
-    [Fact]
-    public async Task A_request_of_the_http_api_over_http2_gets_an_error_status()
+    [Theory]
+    [InlineData("/")]
+    [InlineData("/prefix/")]
+    public async Task A_request_of_the_http_api_over_http2_gets_an_error_status(string path)
     {
         using HttpClient http = new()
         {
@@ -54,7 +56,8 @@ public sealed class DoorTests(SharedServer shared) : IDisposable
             DefaultRequestHeaders = { { "X-Amz-Target", "DynamoDB_20120810.ListTables" } },
         };
         using StringContent body = new("{}", encoding: null, "application/x-amz-json-1.0");
-        using HttpResponseMessage response = await http.PostAsync(new Uri(shared.Server.Endpoint), body, Token);
+        using HttpResponseMessage response =
+            await http.PostAsync(new Uri(new Uri(shared.Server.Endpoint), path), body, Token);
         Assert.Equal(HttpStatusCode.HttpVersionNotSupported, response.StatusCode);
         Assert.Contains("HTTP/1.1", await response.Content.ReadAsStringAsync(Token));
     }
