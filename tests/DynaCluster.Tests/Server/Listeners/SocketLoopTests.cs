@@ -89,6 +89,26 @@ public sealed class SocketLoopTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task After_a_request_that_waited_for_the_disk_the_next_one_runs_on_the_loop()
+    {
+        using SemaphoreSlim ends = new(0);
+        await ListenAsync(async context =>
+        {
+            SocketThreads.WaitsForDisk = true;
+            await DescribeAsync(context);
+            await ends.WaitAsync(_late.Token);
+        });
+        Stream client = await ConnectAsync(tls: false);
+        for (string response = ""; response != "loop 2";) // the deadline of the test bounds the repetitions
+        {
+            response = await CallAsync(client, Request("GetItem"));
+            await PauseAsync();
+            ends.Release();
+            await PauseAsync();
+        }
+    }
+
+    [Fact]
     public async Task Requests_that_ran_on_a_loop_are_counted_for_the_overload_protection()
     {
         await ListenAsync();
