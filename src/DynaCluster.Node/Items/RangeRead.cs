@@ -110,9 +110,15 @@ internal sealed class RangeRead
             return;
         }
 
-        if (!(isFirstPiece && IsQuery && TryReadCached(low, high)))
+        bool isCached = isFirstPiece && IsQuery && TryReadCached(low, high);
+        if (!isCached)
         {
             ReadStored(low, high, isFirstPiece);
+        }
+
+        if (isFirstPiece && IsQuery)
+        {
+            _state.Rows.CountPage(low, isCached);
         }
 
         if (_output.Length > 0 && isFirstPiece && IsQuery && _response.Rest is null)

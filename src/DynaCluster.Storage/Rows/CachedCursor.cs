@@ -5,7 +5,6 @@ namespace DynaCluster.Storage.Rows;
 /// <summary>A cursor over one range of the <see cref="RowCache"/>, whose rows are all from one applied index.</summary>
 public sealed unsafe class CachedCursor : IStorageCursor
 {
-    private readonly RowCache _cache;
     private readonly bool _reverse;
     private readonly bool _hasEnd;
     private RowBlock* _block;
@@ -16,12 +15,11 @@ public sealed unsafe class CachedCursor : IStorageCursor
     private int _current;
 
     /// <param name="block">The cursor takes over the reference.</param>
-    internal CachedCursor(
-        RowCache cache, RowBlock* block, ReadOnlySpan<byte> low, ReadOnlySpan<byte> high, bool reverse)
+    internal CachedCursor(RowBlock* block, ReadOnlySpan<byte> low, ReadOnlySpan<byte> high, bool reverse)
     {
         RangeRows rows = new(block->Content);
         _block = block;
-        (_cache, _reverse, _rest) = (cache, reverse, rows.Find(low, high));
+        (_reverse, _rest) = (reverse, rows.Find(low, high));
         _hasEnd = reverse ? !Keys.IsBelow(low, rows.Low) : !Keys.IsBelow(rows.High, high);
     }
 
@@ -60,7 +58,6 @@ public sealed unsafe class CachedCursor : IStorageCursor
     {
         if (_block is not null)
         {
-            _cache.CountRead(_block->Hash, isHit: !IsCutShort);
             RowBlock.Release(_block);
             _block = null;
         }

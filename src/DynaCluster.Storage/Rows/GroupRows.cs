@@ -69,13 +69,16 @@ public sealed unsafe class GroupRows
 
         RowName name = _cache.NameOf(owner, RangeKindOf(family), PartitionOf(low));
         RowBlock* block = _cache.Find(name, low, high, reverse);
-        if (block is null)
-        {
-            _cache.CountRead(name.Hash, isHit: false);
-            return null;
-        }
+        return block is null ? null : new CachedCursor(block, low, high, reverse);
+    }
 
-        return new CachedCursor(_cache, block, low, high, reverse);
+    /// <summary>Counts a page of a Query, unless it has missed the block cache and will be read again.</summary>
+    public void CountPage(ReadOnlySpan<byte> low, bool isHit)
+    {
+        if (!CachedReads.IsDiscarded)
+        {
+            _cache?.CountRead(_cache.NameOf(_owner, RowKind.ItemRange, low).Hash, isHit);
+        }
     }
 
     /// <summary>Opens a cursor of the store. If the range is within one partition key, what it reads is cached.

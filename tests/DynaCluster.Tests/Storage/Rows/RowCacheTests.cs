@@ -52,7 +52,20 @@ public sealed class RowCacheTests : IDisposable
         Put("b", "2");
         Apply(() => _writer.Delete(Items, Key("a")));
         Assert.Equal((null, "2", "2 3"), (Read("a"), Read("b"), ReadCached(reverse: false)));
-        Assert.Equal(3, _cache.Hits);
+        Assert.Equal(2, _cache.Hits);
+    }
+
+    [Fact]
+    public void A_page_that_is_read_again_from_the_disk_counts_once()
+    {
+        using (CachedReads first = CachedReads.Begin())
+        {
+            first.Miss();
+            _state.Rows.CountPage(Key("a"), isHit: false);
+        }
+
+        _state.Rows.CountPage(Key("a"), isHit: false);
+        Assert.Equal(1, _cache.Misses);
     }
 
     [Theory]
