@@ -168,6 +168,7 @@ internal sealed class PlainConnection : PlainRequest, IDisposable
     public override void Abort()
     {
         _closes = true;
+        NoteEnd("aborted_by_app");
         _connection.Abort();
     }
 
