@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
@@ -80,6 +81,7 @@ internal sealed class DynamoCalls(Uri door, TimeSpan patience, SiteSecurity? sec
                 "TransactionInProgressException" => Fate.Unknown,
                 "TransactionConflictException" or "ProvisionedThroughputExceededException" or "ThrottlingException"
                     or "RequestLimitExceeded" => Fate.NotApplied,
+                "InvalidSignatureException" when IsYearAhead(body) => Fate.NotApplied,
                 _ => Fate.Fault,
             },
         };
@@ -93,6 +95,15 @@ internal sealed class DynamoCalls(Uri door, TimeSpan patience, SiteSecurity? sec
         ConnectTimeout = TimeSpan.FromSeconds(1),
         ActivityHeadersPropagator = null,
     };
+
+    /// <summary>During the fault lone-clock, a node is right to find every signature expired.</summary>
+    private static bool IsYearAhead(JsonElement body)
+    {
+        static DateOnly DayOf(string time) => DateOnly.ParseExact(time[..8], "yyyyMMdd", CultureInfo.InvariantCulture);
+        return body.TryGetProperty("message", out JsonElement message)
+            && $"{message}".Split(' ') is ["Signature", "expired:", var signed, _, _, _, _, var earliest, ..]
+            && DayOf(earliest) >= DayOf(signed).AddDays(364);
+    }
 
     private static bool IsCancelledBy(JsonElement body, string code)
         => body.GetProperty("CancellationReasons").EnumerateArray()
