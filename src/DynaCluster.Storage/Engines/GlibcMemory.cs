@@ -8,7 +8,7 @@ namespace DynaCluster.Storage.Engines;
 /// machine. Large blocks are returned to the OS immediately. The rest share a few arenas; by default, each thread gets
 /// an arena that retains its own blocks.
 /// </summary>
-internal static partial class GlibcMemory
+public static partial class GlibcMemory
 {
     private const int TrimThreshold = -1;
     private const int MmapThreshold = -3;
@@ -18,8 +18,9 @@ internal static partial class GlibcMemory
     private const int KeptBytesMax = 128 * 1024 * 1024; // the maximum size of all write buffers
     private const int Arenas = 4;
 
-    /// <summary>Call this once, before the first store is opened.</summary>
-    public static void KeepWriteBuffers()
+    /// <summary>Call this before the process starts threads. Once glibc has nine arenas, it ignores a new limit, and
+    /// each arena can then grow to the size of the caches.</summary>
+    public static void Configure()
     {
         if (!OperatingSystem.IsLinux())
         {

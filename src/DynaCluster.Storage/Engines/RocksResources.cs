@@ -20,7 +20,7 @@ public sealed class RocksResources : IDisposable
     {
         Keys = keys ?? NodeKeys.None;
         RocksLibrary.Register();
-        GlibcMemory.KeepWriteBuffers();
+        GlibcMemory.Configure(); // the server has done so already, but other programs have not
         CacheBytes = cacheBytes;
         WriteBufferBytes = writeBufferBytes;
         Cache = RocksNative.rocksdb_cache_create_lru((nuint)cacheBytes);

@@ -19,6 +19,23 @@ public sealed class MemoryOptionTests
         Assert.Equal((512, 979), (MebibytesOf("heap_limit"), MebibytesOf("cache_limit")));
     }
 
+    /// <summary>Each arena keeps what was freed in it, so the caches' memory multiplies with their number.</summary>
+    [Fact]
+    public async Task The_threads_share_a_few_arenas_of_the_allocator()
+    {
+        const ulong arenaBytes = 64 << 20;
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux has glibc.");
+        using TemporaryFolder folder = new();
+        await using ServerProcess server = await ServerProcess.StartAsync(folder.Path, ["--memory", "512MiB"]);
+        ulong[][] maps = [.. File.ReadLines($"/proc/{server.Id}/maps")
+            .Select(line => Array.ConvertAll(line.Split('-', ' ')[..2], address => Convert.ToUInt64(address, 16)))];
+
+        // An arena is an aligned range with a used part and a reserved one. The runtime starts some threads first.
+        int arenas = maps.Zip(maps.Skip(1))
+            .Count(pair => pair.First[0] % arenaBytes == 0 && pair.Second[1] - pair.First[0] == arenaBytes);
+        Assert.InRange(arenas, 0, 8);
+    }
+
     [Theory]
     [InlineData("100MB", "memory must be at least 512MiB")]
     [InlineData("100TiB", "this machine or container has only about")]
