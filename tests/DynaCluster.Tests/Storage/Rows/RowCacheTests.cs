@@ -271,6 +271,7 @@ public sealed class RowCacheTests : IDisposable
     {
         using CachedCursor? cached = _state.Rows.OpenCached(Items, low, high, reverse);
         string? rows = cached is null ? null : Join(cached, limit);
+        _state.Rows.CountPage(low, isHit: cached is { IsCutShort: false });
         using IStorageCursor stored = _state.Rows.OpenFilling(Items, low, high, reverse, default);
         string expected = Join(stored, limit);
         Assert.Equal(cached is { IsCutShort: true } ? expected[..rows!.Length] : expected, rows ?? expected);
