@@ -24,7 +24,10 @@ public sealed class FolderTests
         ["DynaCluster.Policies"] = ["Vocabulary", "Patterns", "Conditions", "Documents", "Evaluation"],
         ["DynaCluster.Expressions"] = ["Syntax", "Plans", "Evaluation", "Binding", Root, "Legacy", "PartiQl"],
         ["DynaCluster.Consensus"] =
-            ["Faults", "Links", "Frames", "Logs", "Replication", "Elections", "Snapshots", "Engine", "Ports", Root],
+        [
+            "Faults", "Loops", "Links", "Frames", "Logs", "Replication", "Elections", "Snapshots", "Engine", "Ports",
+            Root,
+        ],
         ["DynaCluster.Storage"] = ["Folders", "Disks", "Engines", "Rows", "Records", "Entries", "Partitions", Root],
         ["DynaCluster.Routing"] = ["Links", Root, "Caching", "Transactions", "Items"],
         ["DynaCluster.Client"] = ["Errors", "Admin", "Routing", "Objects", "Telemetry", Root, "Streams"],

@@ -1,3 +1,4 @@
+using DynaCluster.Consensus.Loops;
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 

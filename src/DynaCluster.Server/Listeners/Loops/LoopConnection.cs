@@ -3,6 +3,7 @@ using System.IO.Pipelines;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
+using DynaCluster.Consensus.Loops;
 using DynaCluster.Consensus.Ports;
 using DynaCluster.Model;
 using DynaCluster.Server.Logging;

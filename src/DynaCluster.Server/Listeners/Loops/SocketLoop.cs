@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
+using DynaCluster.Consensus.Loops;
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 

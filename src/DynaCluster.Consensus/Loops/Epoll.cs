@@ -1,11 +1,11 @@
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 
-namespace DynaCluster.Server.Listeners.Loops;
+namespace DynaCluster.Consensus.Loops;
 
 /// <summary>Linux's edge-triggered notification of socket events. One thread waits; any thread may add a socket.
 /// </summary>
-internal sealed partial class Epoll
+public sealed partial class Epoll
 {
     public const uint Readable = 0x1;
     public const uint Writable = 0x4;

@@ -4,13 +4,13 @@ using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using Microsoft.AspNetCore.Connections;
 
-namespace DynaCluster.Server.Listeners.Loops;
+namespace DynaCluster.Consensus.Loops;
 
 /// <summary>
-/// A non-blocking socket whose events come from a <see cref="SocketLoop"/>. It receives only after an event, so a
-/// request costs one system call to receive and one to send. One read and one write may be in progress at a time.
+/// A non-blocking socket whose events come from a thread with an <see cref="Epoll"/>. It receives only after an event,
+/// so a request costs one system call to receive and one to send. One read and one write may be in progress at a time.
 /// </summary>
-internal sealed class LoopStream(Socket socket, Action disposed) : Stream
+public sealed class LoopStream(Socket socket, Action disposed) : Stream
 {
     private readonly AsyncSignal _readable = new();
     private readonly AsyncSignal _writable = new();
