@@ -27,18 +27,22 @@ public sealed partial class Epoll
 
     /// <summary>Reports the socket's events under an id, until the socket is closed.</summary>
     /// <exception cref="IOException">The system has no resources for it.</exception>
-    public void Add(Socket socket, long id)
+    public void Add(Socket socket, long id) => Add((int)socket.Handle, id, Readable | Writable | Ended);
+
+    /// <summary>Returns an action with which any thread ends the current or the next wait, by an event with the id 0.
+    /// </summary>
+    public Action AddWakeUp()
     {
-        Span<byte> wanted = stackalloc byte[s_eventBytes];
-        MemoryMarshal.Write(wanted, Readable | Writable | Ended | EdgeTriggered);
-        MemoryMarshal.Write(wanted[^sizeof(long)..], id);
-        Check(Control(_descriptor, AddOperation, (int)socket.Handle, wanted));
+        // Each write is a new edge, so the 64-bit counter is never read.
+        int counter = Check(CreateCounter(0, CloseOnExec));
+        Add(counter, id: 0, Readable);
+        return () => Check(AddToCounter(counter, 1));
     }
 
     /// <returns>The number of events that <see cref="EventAt"/> now returns.</returns>
-    public int Wait()
+    public int Wait(int milliseconds = Timeout.Infinite)
     {
-        int count = Wait(_descriptor, _events, EventsMax, Timeout.Infinite);
+        int count = Wait(_descriptor, _events, EventsMax, milliseconds);
         return count < 0 && Marshal.GetLastPInvokeError() == Interrupted ? 0 : Check(count);
     }
 
@@ -48,11 +52,25 @@ public sealed partial class Epoll
         return (MemoryMarshal.Read<long>(bytes[^sizeof(long)..]), MemoryMarshal.Read<uint>(bytes));
     }
 
+    private void Add(int descriptor, long id, uint flags)
+    {
+        Span<byte> wanted = stackalloc byte[s_eventBytes];
+        MemoryMarshal.Write(wanted, flags | EdgeTriggered);
+        MemoryMarshal.Write(wanted[^sizeof(long)..], id);
+        Check(Control(_descriptor, AddOperation, descriptor, wanted));
+    }
+
     private static int Check(int result)
         => result >= 0 ? result : throw new IOException($"epoll failed: {Marshal.GetLastPInvokeErrorMessage()}");
 
     [LibraryImport("libc", EntryPoint = "epoll_create1", SetLastError = true)]
     private static partial int Create(int flags);
+
+    [LibraryImport("libc", EntryPoint = "eventfd", SetLastError = true)]
+    private static partial int CreateCounter(uint value, int flags);
+
+    [LibraryImport("libc", EntryPoint = "eventfd_write", SetLastError = true)]
+    private static partial int AddToCounter(int counter, ulong value);
 
     [LibraryImport("libc", EntryPoint = "epoll_ctl", SetLastError = true)]
     private static partial int Control(int epoll, int operation, int socket, ReadOnlySpan<byte> wanted);

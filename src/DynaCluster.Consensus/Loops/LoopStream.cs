@@ -37,20 +37,23 @@ public sealed class LoopStream(Socket socket, Action disposed) : Stream
         set => throw new NotSupportedException();
     }
 
+    /// <summary>Makes reads and writes that had to wait continue there, instead of on the thread pool.</summary>
+    public void ContinueOn(SignalScheduler scheduler) => _readable.Scheduler = _writable.Scheduler = scheduler;
+
+    /// <summary>Handles an event of another node's socket, without running anything on this thread.</summary>
+    public void Notify(uint flags)
+    {
+        if (NoteEvent(flags))
+        {
+            _readable.Set();
+        }
+    }
+
+    /// <summary>Handles an event of a client's socket.</summary>
     /// <returns>Whether input was handled inline, on this thread.</returns>
     public bool Notify(uint flags, bool mayRunInline)
     {
-        if ((flags & Epoll.Ended) != 0)
-        {
-            _hasInputEnded = true;
-        }
-
-        if ((flags & (Epoll.Writable | Epoll.Ended)) != 0)
-        {
-            _writable.Set();
-        }
-
-        if ((flags & (Epoll.Readable | Epoll.Ended)) == 0)
+        if (!NoteEvent(flags))
         {
             return false;
         }
@@ -85,11 +88,17 @@ public sealed class LoopStream(Socket socket, Action disposed) : Stream
             buffer = buffer[Send(buffer.Span)..];
             if (!buffer.IsEmpty && !_isClosed)
             {
-                using CancellationTokenRegistration waking = WakeOnCancellation(_writable, cancellationToken);
-                await _writable.WaitAsync();
-                cancellationToken.ThrowIfCancellationRequested();
+                await WaitUntilWritableAsync(cancellationToken);
             }
         }
+    }
+
+    /// <summary>For a socket that is connecting, this waits until the attempt has ended.</summary>
+    internal async ValueTask WaitUntilWritableAsync(CancellationToken token)
+    {
+        using CancellationTokenRegistration waking = WakeOnCancellation(_writable, token);
+        await _writable.WaitAsync();
+        token.ThrowIfCancellationRequested();
     }
 
     /// <summary>Ends the output, and discards input that has already arrived. Closing a socket with unread input would
@@ -145,6 +154,22 @@ public sealed class LoopStream(Socket socket, Action disposed) : Stream
         _readable.Set();
         _writable.Set();
         base.Dispose(disposing);
+    }
+
+    /// <returns>Whether a read can continue.</returns>
+    private bool NoteEvent(uint flags)
+    {
+        if ((flags & Epoll.Ended) != 0)
+        {
+            _hasInputEnded = true;
+        }
+
+        if ((flags & (Epoll.Writable | Epoll.Ended)) != 0)
+        {
+            _writable.Set();
+        }
+
+        return (flags & (Epoll.Readable | Epoll.Ended)) != 0;
     }
 
     private static CancellationTokenRegistration WakeOnCancellation(AsyncSignal signal, CancellationToken token)

@@ -13,6 +13,10 @@ public sealed class AsyncSignal : IValueTaskSource
     private bool _signalled;
     private bool _waiting;
 
+    /// <summary>Where the waiter continues; null for its context or the thread pool. On that scheduler's thread, even a
+    /// signal that is already set makes the waiter queue again, so that a busy task cannot keep the thread.</summary>
+    public SignalScheduler? Scheduler { get; set; }
+
     public void Set() => Set(continuesInline: false);
 
     /// <param name="continuesInline">Runs the waiting task on this thread, before the call returns.</param>
@@ -29,24 +33,46 @@ public sealed class AsyncSignal : IValueTaskSource
             _waiting = false;
         }
 
+        if (!continuesInline && Scheduler is { } scheduler)
+        {
+            scheduler.Post(this);
+        }
+        else
+        {
+            Resume(continuesInline);
+        }
+    }
+
+    /// <summary>Continues the waiter. Only the <see cref="Scheduler"/> may call this.</summary>
+    public void Resume(bool continuesInline)
+    {
         _core.RunContinuationsAsynchronously = !continuesInline;
         _core.SetResult(true);
     }
 
     public ValueTask WaitAsync()
     {
+        SignalScheduler? scheduler = Scheduler;
         lock (_gate)
         {
-            if (_signalled)
+            if (!_signalled)
             {
-                _signalled = false;
-                return ValueTask.CompletedTask;
+                _core.Reset();
+                _waiting = true;
+                return new ValueTask(this, _core.Version);
             }
 
-            _core.Reset();
-            _waiting = true;
-            return new ValueTask(this, _core.Version);
+            _signalled = false;
         }
+
+        if (scheduler is not { IsCurrent: true })
+        {
+            return ValueTask.CompletedTask;
+        }
+
+        _core.Reset();
+        scheduler.Post(this);
+        return new ValueTask(this, _core.Version);
     }
 
     void IValueTaskSource.GetResult(short token) => _core.GetResult(token);

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Net.Sockets;
 using DynaCluster.Consensus.Loops;
 using DynaCluster.Model;
@@ -18,10 +17,13 @@ internal sealed class SocketLoop
     private static int s_last;
 
     private readonly Epoll _epoll = new();
-    private readonly ConcurrentDictionary<long, LoopStream> _streams = [];
-    private long _lastId;
+    private readonly LoopStreams _streams;
 
-    private SocketLoop() => new Thread(Run) { IsBackground = true, Name = "socket loop" }.UnsafeStart();
+    private SocketLoop()
+    {
+        _streams = new LoopStreams(_epoll);
+        new Thread(Run) { IsBackground = true, Name = "socket loop" }.UnsafeStart();
+    }
 
     /// <summary>Returns the loops in turn, and starts each when it is first needed.</summary>
     /// <exception cref="IOException">The system has no resources for another loop.</exception>
@@ -34,24 +36,8 @@ internal sealed class SocketLoop
         }
     }
 
-    /// <summary>Returns a stream that owns the socket.</summary>
-    /// <inheritdoc cref="Epoll.Add" path="/exception"/>
-    public LoopStream Add(Socket socket)
-    {
-        long id = Interlocked.Increment(ref _lastId);
-        socket.Blocking = false;
-        LoopStream stream = _streams[id] = new LoopStream(socket, () => _streams.TryRemove(id, out _));
-        try
-        {
-            _epoll.Add(socket, id);
-            return stream;
-        }
-        catch (IOException)
-        {
-            stream.Dispose();
-            throw;
-        }
-    }
+    /// <inheritdoc cref="LoopStreams.Add"/>
+    public LoopStream Add(Socket socket) => _streams.Add(socket);
 
     private void Run()
     {
@@ -66,7 +52,7 @@ internal sealed class SocketLoop
                 // A backlog goes to the thread pool, where the overload protection measures it.
                 (long id, uint flags) = _epoll.EventAt(index);
                 bool keepsUp = TimeProvider.System.GetElapsedTime(begun) < Limits.SocketLoopRoundDuration;
-                requests += _streams.GetValueOrDefault(id)?.Notify(flags, mayRunInline: keepsUp) == true ? 1 : 0;
+                requests += _streams.Find(id)?.Notify(flags, mayRunInline: keepsUp) == true ? 1 : 0;
             }
 
             SocketThreads.AddRequests(requests);
