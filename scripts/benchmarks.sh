@@ -18,7 +18,7 @@ usage: ./dev bench NAME [options]
   large-table  Uniform and Zipf reads of ten times the caches' size, compared with the pinned build. Needs the same as regression.
   scale     The busiest node's CPU time and traffic at one load on 3, 6 and 12 such nodes. Needs ss.
   log       The replicated log compared with a three-member etcd; strong reads; the cost when idle.
-  links     Raft frames between two nodes, over gRPC and over a plain socket.
+  links     Raft frames between two nodes, over gRPC and over a direct link.
   builds    CPU per operation compared with another build: --other "$(./dev build former)".
   changes   The cost of a stream and of a GSI for PutItem, the lag of the index, and GetRecords. Needs wrk.
   trigger   The delay of dyna trigger at one node's peak PutItem rate. Needs wrk.

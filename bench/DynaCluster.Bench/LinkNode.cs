@@ -22,22 +22,16 @@ internal sealed class LinkNode(int bodyBytes, int callers, int seconds)
     public async Task RunAsync(bool tcp)
     {
         Guid cluster = new(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11);
-        await using PeerLinks links = tcp
-            ? new PeerLinks(
-                cluster, 1, TimeProvider.System, NullLogger.Instance,
-                (address, token) => SocketPort.ConnectAsync(address, node: 1, token))
-            { Runs = PeerRuns.None }
-            : new PeerLinks(cluster, 1, TimeProvider.System, NullLogger.Instance) { Runs = PeerRuns.None };
+        await using PeerLinks links =
+            new(cluster, 1, TimeProvider.System, NullLogger.Instance) { Runs = PeerRuns.None, IsDirect = tcp };
         for (uint group = 0; group < Groups; group++)
         {
             links.Register(group, 1, new Answerer());
         }
 
-        using SocketPort socketPort = new();
-        Task serving = tcp ? socketPort.ServeAsync(links, node: 1) : Task.CompletedTask;
-        await using NodePort grpcPort = await NodePort.OpenAsync(
+        await using NodePort port = await NodePort.OpenAsync(
             new IPEndPoint(IPAddress.Loopback, 0), links, NullLoggerFactory.Instance);
-        Console.WriteLine(tcp ? socketPort.Port : grpcPort.EndPoint.Port);
+        Console.WriteLine(port.EndPoint.Port);
         links.Directory.Set(1, new NodeAddress("127.0.0.1", Number(Console.ReadLine())));
         Task[] calling = [.. Enumerable.Range(0, callers).Select(n => CallAsync(links, (uint)(n % Groups)))];
         await MeasureAsync(links);
@@ -45,7 +39,6 @@ internal sealed class LinkNode(int bodyBytes, int callers, int seconds)
         _ended = true;
         await Task.WhenAll(calling);
         Environment.Exit(0);
-        await serving;
     }
 
     private static int Number(string? line) => int.Parse(line ?? "", CultureInfo.InvariantCulture);

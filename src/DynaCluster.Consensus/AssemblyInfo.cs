@@ -1,4 +1,4 @@
 using System.Runtime.CompilerServices;
 
 [assembly: InternalsVisibleTo("DynaCluster.Tests")]
-[assembly: InternalsVisibleTo("DynaCluster.Bench")] // measures the links over another transport
+[assembly: InternalsVisibleTo("DynaCluster.Bench")] // compares direct links with gRPC

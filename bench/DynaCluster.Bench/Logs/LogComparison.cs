@@ -19,7 +19,7 @@ internal sealed class LogComparison(int pairs, int seconds, int idleSeconds)
     private const double ReadsBar = 100_000;
     private const double MixedReadsBar = 1.5;
     private const double IdleBar = 0.15;
-    private const double SocketBar = 1.3;
+    private const double SocketBar = 1;
 
     private double Warm => Math.Min(WarmSeconds, 5 * seconds); // a short run only shows that it runs
 
@@ -148,8 +148,8 @@ internal sealed class LogComparison(int pairs, int seconds, int idleSeconds)
 
     private async Task<bool> CompareLinksAsync()
     {
-        await using LogTrio grpc = await LogTrio.StartAsync(groups: 1);
-        await using LogTrio socket = await LogTrio.StartAsync(groups: 1, tcp: true);
+        await using LogTrio grpc = await LogTrio.StartAsync(groups: 1, tcp: false);
+        await using LogTrio socket = await LogTrio.StartAsync(groups: 1);
         await grpc.MeasureAsync(0, Proposers, Warm, 0);
         await socket.MeasureAsync(0, Proposers, Warm, 0);
         List<double> ratios = [];
@@ -165,7 +165,7 @@ internal sealed class LogComparison(int pairs, int seconds, int idleSeconds)
             ratios.Add(second.WritesPerCoreSecond / first.WritesPerCoreSecond);
         }
 
-        return Judge("socket / gRPC, writes per core-second", ratios, SocketBar, isCeiling: true);
+        return Judge("socket / gRPC, writes per core-second", ratios, SocketBar);
     }
 
     private static void Print(string name, LogSample sample)

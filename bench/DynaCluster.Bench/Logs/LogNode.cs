@@ -38,17 +38,15 @@ internal sealed class LogNode(string folder, int node, int groups, bool tcp)
 
     public async Task RunAsync()
     {
-        _links = tcp
-            ? new PeerLinks(
-                s_cluster, (ulong)node, TimeProvider.System, NullLogger.Instance,
-                (address, token) => SocketPort.ConnectAsync(address, (ulong)node, token))
-            { Runs = PeerRuns.None }
-            : new PeerLinks(s_cluster, (ulong)node, TimeProvider.System, NullLogger.Instance) { Runs = PeerRuns.None };
-        using SocketPort socketPort = new();
-        _running.Add(tcp ? socketPort.ServeAsync(_links, (ulong)node) : Task.CompletedTask);
+        await using PeerLinks links = new(s_cluster, (ulong)node, TimeProvider.System, NullLogger.Instance)
+        {
+            Runs = PeerRuns.None,
+            IsDirect = tcp,
+        };
+        _links = links;
         await using NodePort port = await NodePort.OpenAsync(
             new IPEndPoint(IPAddress.Loopback, 0), _links, NullLoggerFactory.Instance);
-        Console.WriteLine(tcp ? socketPort.Port : port.EndPoint.Port);
+        Console.WriteLine(port.EndPoint.Port);
         int[] ports = [.. (Console.ReadLine() ?? "").Split(' ').Select(Number)];
         for (uint group = 0; group < groups; group++)
         {

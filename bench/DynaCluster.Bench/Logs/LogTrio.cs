@@ -18,7 +18,7 @@ internal sealed class LogTrio : IAsyncDisposable
     public TimeSpan Cpu => _nodes.Aggregate(TimeSpan.Zero, static (sum, node) => sum + ProcessMeter.Cpu(node.Id));
 
     /// <summary>Starts them and waits until the groups are led, in turn by each node.</summary>
-    public static async Task<LogTrio> StartAsync(int groups, bool tcp = false)
+    public static async Task<LogTrio> StartAsync(int groups, bool tcp = true)
     {
         LogTrio trio = new(groups);
         List<string> ports = [];

@@ -28,7 +28,7 @@ internal sealed class FrameBatch
     /// <summary>The number of frames added. Always 0 for a received batch.</summary>
     public int Frames { get; private set; }
 
-    public ReadOnlyMemory<byte> Memory => _bytes.AsMemory(0, Length);
+    public Memory<byte> Memory => _bytes.AsMemory(0, Length);
 
     /// <summary>Reserves space for one more frame. The content of the span is undefined.</summary>
     public Span<byte> AddFrame(int bytes)

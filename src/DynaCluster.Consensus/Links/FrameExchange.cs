@@ -13,6 +13,8 @@ internal static class FrameExchange
         PeerConnection connection, OutgoingFrames outgoing, Action<FrameBatch> receive, CancellationToken token)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(token);
+        await using CancellationTokenRegistration stopping = token.Register(outgoing.Close);
+        outgoing.SendOn(connection.Loop);
         Task sending = SendAsync(connection, outgoing, ending.Token);
         Task receiving = ReceiveAsync(connection, receive, ending.Token);
         Task first = await Task.WhenAny(sending, receiving, outgoing.Closed);

@@ -1,3 +1,4 @@
+using DynaCluster.Consensus.Loops;
 using DynaCluster.Model.Flows;
 using Microsoft.Extensions.Logging;
 
@@ -15,7 +16,7 @@ internal sealed class GroupInbox(uint group, ulong replica, FrameReceiver receiv
 
     private readonly Lock _gate = new();
     private readonly TaskCompletionSource _idle = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly AsyncSignal _signal = new();
+    private readonly AsyncSignal _signal = new() { Scheduler = RaftLoop.For(group)?.Links };
     private readonly Queue<InboundFrame> _waiting = new();
     private int _bytes;
     private bool _closed;
@@ -80,6 +81,7 @@ internal sealed class GroupInbox(uint group, ulong replica, FrameReceiver receiv
             }
         }
 
+        _signal.Scheduler = null; // the caller must not continue on the loop
         _signal.Set();
         await _running;
         await _idle.Task;

@@ -47,7 +47,10 @@ internal sealed class GrpcPeers(Guid cluster, ulong node, ChannelTls? tls, PeerR
 
             return runs.IsRequired(peer) && response.GetValue(RunHeader.Name) is null
                 ? throw new IOException(PeerRuns.OutdatedNode)
-                : new PeerConnection(peer, call.ResponseStream, call.RequestStream, () => Abort(call, channel));
+                : new PeerConnection(peer, call.ResponseStream, call.RequestStream, () => Abort(call, channel))
+                {
+                    OffersDirectLink = response.GetValue(PeerMethods.DirectLinkHeader) == "1",
+                };
         }
         catch (Exception e)
         {

@@ -27,10 +27,11 @@ internal sealed class InboundLink
     public Task Ended => _ended.Task;
 
     /// <summary>Runs until the stream ends. If a fault ended it, the task throws that fault.</summary>
-    public async Task RunAsync(PeerConnection connection, CancellationToken token)
+    public async Task RunAsync(PeerConnection connection, Func<Task> accept, CancellationToken token)
     {
         try
         {
+            await accept();
             await FrameExchange.RunAsync(connection, _replies, Receive, token);
         }
         finally

@@ -19,6 +19,10 @@ internal static partial class LinkEvents
     public static partial void PeerUnreachable(
         this ILogger log, LogLevel level, NodeAddress address, string reason);
 
+    [LoggerMessage(EventName = "PeerDropped", Level = LogLevel.Debug,
+        Message = "Could not accept a connection to the node port: {Reason}")]
+    public static partial void PeerDropped(this ILogger log, string reason);
+
     [LoggerMessage(EventName = "PeerStreamRefused", Level = LogLevel.Error,
         Message = "Closed the stream from node {Node} because of an unreadable frame: {Reason}. If the frame has a "
             + "newer format, upgrade this node. If it is damaged, check the network and the memory of both machines")]

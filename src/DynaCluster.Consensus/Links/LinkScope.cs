@@ -7,8 +7,6 @@ internal sealed class LinkScope
 {
     public required Guid Cluster { get; init; }
 
-    public required PeerConnect Connect { get; init; }
-
     public required TimeProvider Time { get; init; }
 
     public required ILogger Log { get; init; }

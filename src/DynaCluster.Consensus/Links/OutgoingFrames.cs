@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+using DynaCluster.Consensus.Loops;
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 
@@ -43,9 +45,13 @@ internal sealed class OutgoingFrames(LinkScope scope)
     private bool _hasConfirmsInFlight;
     private FrameBatch? _openBatch;
     private FrameBatch? _confirms;
+    private volatile RaftLoop? _loop;
 
     /// <summary>Completes when the queue is closed, which ends the connection.</summary>
     public Task Closed => _closing.Task;
+
+    /// <param name="loop">Where the sender runs; null for the thread pool.</param>
+    public void SendOn(RaftLoop? loop) => (_loop, _signal.Scheduler) = (loop, loop?.Links);
 
     /// <returns>False if the queue is closed or full. The frame is not sent in that case.</returns>
     public bool TryAdd<TBody>(in FrameHeader header, TBody body)
@@ -116,6 +122,7 @@ internal sealed class OutgoingFrames(LinkScope scope)
 
     /// <summary>Waits for the next batch of frames. The caller releases the batch after sending it.</summary>
     /// <returns>Null if the queue is closed.</returns>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<FrameBatch?> TakeAsync()
     {
         while (true)
@@ -135,7 +142,10 @@ internal sealed class OutgoingFrames(LinkScope scope)
             }
 
             await _signal.WaitAsync();
-            await Turns.YieldToOthersAsync();
+            if (_loop is null) // on a loop, the tasks that were ready have had their turn
+            {
+                await Turns.YieldToOthersAsync();
+            }
         }
     }
 

@@ -14,6 +14,7 @@ internal sealed class PeerLink : IAsyncDisposable
 {
     private readonly NodeAddress _address;
     private readonly Backoff _backoff;
+    private readonly PeerConnect _connect;
     private readonly Lock _gate = new();
     private readonly PendingCalls _pending;
     private readonly LinkScope _scope;
@@ -26,13 +27,17 @@ internal sealed class PeerLink : IAsyncDisposable
     private long _retryAt = long.MinValue;
     private Task _running = Task.CompletedTask;
 
-    public PeerLink(LinkScope scope, NodeAddress address, Random random)
+    public PeerLink(LinkScope scope, NodeAddress address, PeerConnect connect, Random random)
     {
         _backoff = new Backoff(random, Limits.LinkDelayFirst, Limits.LinkDelayMax);
         _scope = scope;
         _address = address;
+        _connect = connect;
         _pending = new PendingCalls(scope.Time);
     }
+
+    /// <summary>Whether the current connection is a direct link; null if there is none.</summary>
+    public bool? IsDirect { get; private set; }
 
     /// <summary>Connects, and keeps reconnecting until the link is disposed.</summary>
     public void Start() => _running = RunAsync();
@@ -143,6 +148,7 @@ internal sealed class PeerLink : IAsyncDisposable
                 LogOutage(outage, (e as RpcException)?.Status.Detail is { Length: > 0 } detail ? detail : e.Message);
             }
 
+            IsDirect = null;
             if (_peerResponded)
             {
                 _backoff.Reset();
@@ -168,7 +174,7 @@ internal sealed class PeerLink : IAsyncDisposable
         }
 
         PeerConnection connection = await ConnectAsync();
-        _connected = true;
+        (_connected, IsDirect) = (true, connection.Loop is not null);
         _scope.Counters.Connected();
         _scope.Log.PeerConnected(connection.Node, _address);
         await FrameExchange.RunAsync(connection, outgoing, Receive, _stopping.Token);
@@ -180,7 +186,7 @@ internal sealed class PeerLink : IAsyncDisposable
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _stopping.Token);
         try
         {
-            return await _scope.Connect(_address, ending.Token);
+            return await _connect(_address, ending.Token);
         }
         catch (Exception) when (timeout.IsCancellationRequested)
         {

@@ -1,3 +1,4 @@
+using DynaCluster.Consensus.Loops;
 using DynaCluster.Protocol.Channels;
 using DynaCluster.Protocol.Security;
 using Microsoft.Extensions.Logging;
@@ -17,6 +18,8 @@ public sealed class PeerLinks : IAsyncDisposable
     private readonly Dictionary<NodeAddress, PeerLink> _links = [];
     private readonly List<Task> _ending = [];
     private readonly LinkScope _scope;
+    private readonly PeerConnect? _connect;
+    private ulong _opened;
     private bool _stopped;
 
     /// <param name="node">This node's id, which is sent to the peers. It is unique in the cluster.</param>
@@ -24,13 +27,12 @@ public sealed class PeerLinks : IAsyncDisposable
         : this(cluster, node, time, log, connect: null)
         => Certificates = certificates;
 
-    /// <param name="connect">Replaces gRPC, unless it is null.</param>
+    /// <param name="connect">Replaces the network, unless it is null.</param>
     internal PeerLinks(Guid cluster, ulong node, TimeProvider time, ILogger log, PeerConnect? connect)
     {
         Node = node;
-        connect ??= (address, token)
-            => new GrpcPeers(cluster, node, ChannelTls.BetweenNodes(Certificates), Runs).ConnectAsync(address, token);
-        _scope = new LinkScope { Cluster = cluster, Connect = connect, Time = time, Log = log };
+        _connect = connect;
+        _scope = new LinkScope { Cluster = cluster, Time = time, Log = log };
         _groups = new GroupInboxes(log);
         Directory.Changed += CloseUnlistedLinks;
     }
@@ -42,13 +44,27 @@ public sealed class PeerLinks : IAsyncDisposable
     /// <summary>The certificates for incoming and outgoing links, or null for plaintext.</summary>
     public NodeCertificates? Certificates { get; }
 
-    public required PeerRuns Runs { get; init; } = PeerRuns.None; // the constructor refers to it
+    public required PeerRuns Runs { get; init; }
 
     public PeerDirectory Directory { get; } = new();
 
     public LinkCounters Counters => _scope.Counters;
 
+    /// <summary>Whether this node opens and accepts direct links. If not, it behaves like an older version.</summary>
+    internal bool IsDirect { get; init; } = OperatingSystem.IsLinux();
+
+    internal LinkGreeting Greeting => new(Cluster, Node, Runs.Own);
+
     internal RetainedBytes Retained => _scope.Retained;
+
+    /// <summary>Counts the connected links that this node has opened, either the direct ones or the others.</summary>
+    public int CountLinks(bool direct)
+    {
+        lock (_gate)
+        {
+            return _links.Values.Count(link => link.IsDirect == direct);
+        }
+    }
 
     /// <summary>
     /// Starts dispatching the frames for this replica to the receiver. A node runs at most one replica of each group.
@@ -102,7 +118,8 @@ public sealed class PeerLinks : IAsyncDisposable
 
     /// <summary>Serves a stream that another node opened, after closing any earlier stream from that node.</summary>
     /// <exception cref="FrameException">The node sent an unreadable frame.</exception>
-    internal async Task ServeAsync(PeerConnection connection, CancellationToken token)
+    /// <param name="accept">Tells the node that it is connected. Only then may it open its next stream.</param>
+    internal async Task ServeAsync(PeerConnection connection, Func<Task> accept, CancellationToken token)
     {
         InboundLink link = new(_scope, _groups);
         InboundLink? earlier;
@@ -121,7 +138,7 @@ public sealed class PeerLinks : IAsyncDisposable
             }
 
             RetryPausedLinks();
-            await link.RunAsync(connection, token);
+            await link.RunAsync(connection, accept, token);
         }
         finally
         {
@@ -146,7 +163,7 @@ public sealed class PeerLinks : IAsyncDisposable
             {
                 // The seed differs by node, so nodes that lost the same peer retry at different times.
                 Random random = new(unchecked((int)Node));
-                link = new PeerLink(_scope, entry.Address, random);
+                link = new PeerLink(_scope, entry.Address, _connect ?? CreateConnector(), random);
                 _links.Add(entry.Address, link);
                 link.Start();
             }
@@ -154,6 +171,15 @@ public sealed class PeerLinks : IAsyncDisposable
             entry.Link = link;
             return link;
         }
+    }
+
+    private PeerConnect CreateConnector()
+    {
+        ChannelTls? tls = ChannelTls.BetweenNodes(Certificates);
+        PeerConnect grpc = new GrpcPeers(Cluster, Node, tls, Runs).ConnectAsync;
+        return IsDirect && RaftLoop.For(_opened++) is { } loop
+            ? new DirectPeer(Greeting, tls, loop, grpc).ConnectAsync
+            : grpc;
     }
 
     private void CloseUnlistedLinks()

@@ -19,6 +19,9 @@ internal static class PeerMethods
     /// <summary>The header that carries the caller's cluster id. Older versions send none.</summary>
     public const string ClusterHeader = "dyna-cluster";
 
+    /// <summary>The response header with the version of direct links that the callee accepts, or 0.</summary>
+    public const string DirectLinkHeader = "dyna-link";
+
     /// <summary>Largest message: the largest frame, and its tag and length.</summary>
     public const int MessageBytesMax = Limits.FrameBytesMax + TagBytesMax;
 

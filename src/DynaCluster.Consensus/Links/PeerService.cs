@@ -35,12 +35,14 @@ internal sealed class PeerService(PeerLinks links, IHostApplicationLifetime life
             context.CancellationToken, lifetime.ApplicationStopping);
         try
         {
-            await context.WriteResponseHeadersAsync(new Metadata
+            Task AcceptAsync() => context.WriteResponseHeadersAsync(new Metadata
             {
                 { PeerMethods.NodeHeader, links.Node.ToString(CultureInfo.InvariantCulture) },
                 { RunHeader.Name, links.Runs.Own.ToString(CultureInfo.InvariantCulture) },
+                { PeerMethods.DirectLinkHeader, links.IsDirect ? "1" : "0" },
             });
-            await links.ServeAsync(new PeerConnection(node, requests, replies, static () => { }), ending.Token);
+            await links.ServeAsync(
+                new PeerConnection(node, requests, replies, static () => { }), AcceptAsync, ending.Token);
         }
         catch (FrameException e)
         {

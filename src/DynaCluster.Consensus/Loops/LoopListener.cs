@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 
 namespace DynaCluster.Consensus.Loops;
 
@@ -14,6 +15,21 @@ public sealed class LoopListener(Socket socket, Func<Socket, string, ConnectionC
     private long _accepted;
 
     public EndPoint EndPoint { get; } = socket.LocalEndPoint!; // the socket is bound
+
+    /// <summary>Creates a listening socket, and reports a port that is in use as Kestrel expects.</summary>
+    public static Socket Bind(EndPoint endpoint)
+    {
+        try
+        {
+            Socket socket = SocketTransportOptions.CreateDefaultBoundListenSocket(endpoint);
+            socket.Listen();
+            return socket;
+        }
+        catch (SocketException e) when (e.SocketErrorCode == SocketError.AddressAlreadyInUse)
+        {
+            throw new AddressInUseException(e.Message, e);
+        }
+    }
 
     /// <returns>Null when the listener has been closed.</returns>
     public async ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken = default)

@@ -1,7 +1,10 @@
 using System.Net;
 using System.Net.Sockets;
+using DynaCluster.Consensus.Links;
+using DynaCluster.Consensus.Loops;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
+using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Consensus.Ports;
 
@@ -68,17 +71,19 @@ public sealed class BoundPort : IPEndPoint, IAsyncDisposable
     /// Supplies connections to each server on a bound port. All of them share one listener, because only the first
     /// listener created for a socket receives its events.
     /// </summary>
-    internal sealed class Transport(SocketTransportFactory sockets)
-        : IConnectionListenerFactory, IConnectionListenerFactorySelector
+    internal sealed class Transport(SocketTransportFactory sockets, ILogger log) : IConnectionListenerFactory
     {
-        public bool CanBind(EndPoint endpoint) => endpoint is BoundPort;
-
         public async ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken)
-        {
-            var port = (BoundPort)endpoint;
-            port._listener ??= await sockets.BindAsync(port, cancellationToken);
-            return new SharedListener(port, port._listener);
-        }
+            => endpoint is BoundPort port
+                ? new SharedListener(port, port._listener ??= await ListenAsync(port, cancellationToken))
+                : await ListenAsync((IPEndPoint)endpoint, cancellationToken);
+
+        private ValueTask<IConnectionListener> ListenAsync(IPEndPoint endpoint, CancellationToken token)
+            => OperatingSystem.IsLinux()
+                ? new(new LoopListener(
+                    (endpoint as BoundPort)?.Socket ?? LoopListener.Bind(endpoint),
+                    static (socket, id) => new NodeConnection(socket, id), log.PeerDropped))
+                : sockets.BindAsync(endpoint, token);
     }
 
     private sealed class SharedListener(BoundPort port, IConnectionListener listener) : IConnectionListener

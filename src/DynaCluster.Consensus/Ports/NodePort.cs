@@ -1,6 +1,4 @@
 using System.Net;
-using System.Net.Security;
-using System.Security.Cryptography.X509Certificates;
 using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Snapshots;
 using DynaCluster.Model;
@@ -21,7 +19,7 @@ using Microsoft.Extensions.Logging;
 namespace DynaCluster.Consensus.Ports;
 
 /// <summary>
-/// The port on which other nodes reach this node: HTTP/2, with mutual TLS if certificates are configured.
+/// The port on which other nodes reach this node: HTTP/2 and direct links, with mutual TLS if it has certificates.
 /// </summary>
 public sealed class NodePort : IAsyncDisposable
 {
@@ -65,7 +63,7 @@ public sealed class NodePort : IAsyncDisposable
             services => services.AddSingleton(links)
                 .AddSingleton<IServiceMethodProvider<PeerService>, PeerServiceMethods>(),
             static routes => routes.MapGrpcService<PeerService>());
-        List<NodePortService> services = [peers, .. more];
+        List<NodePortService> services = [peers with { Links = links }, .. more];
         if (snapshots is not null)
         {
             services.Add(NodePortService.Of<SnapshotService>(snapshots));
@@ -90,9 +88,14 @@ public sealed class NodePort : IAsyncDisposable
             grpc.MaxReceiveMessageSize = NodePortMessageBytesMax;
             grpc.MaxSendMessageSize = null; // a copy of the catalog has no limit; the links bound their own messages
         });
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => Configure(kestrel, address, certificates));
-        builder.Services.AddSingleton<IConnectionListenerFactory>(static services
-            => new BoundPort.Transport(ActivatorUtilities.CreateInstance<SocketTransportFactory>(services)));
+        Func<HttpContext, RequestDelegate, Task>[] gates = [.. services.SelectMany(static one => one.Gates)];
+        ILogger log = logging.CreateLogger<PeerService>();
+        DirectListener? direct = services.FirstOrDefault(static one => one.Links?.IsDirect == true)?.Links is { } links
+            ? new(links, certificates, gates, log)
+            : null;
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => Configure(kestrel, address, certificates, direct));
+        builder.Services.AddSingleton<IConnectionListenerFactory>(provider
+            => new BoundPort.Transport(ActivatorUtilities.CreateInstance<SocketTransportFactory>(provider), log));
         builder.Services.Configure<SocketTransportOptions>(
             static transport => transport.CreateBoundListenSocket = static at => at is BoundPort bound
                 ? bound.Socket
@@ -104,7 +107,7 @@ public sealed class NodePort : IAsyncDisposable
         }
 
         WebApplication application = builder.Build();
-        foreach (Func<HttpContext, RequestDelegate, Task> gate in services.SelectMany(static one => one.Gates))
+        foreach (Func<HttpContext, RequestDelegate, Task> gate in gates)
         {
             application.Use(gate);
         }
@@ -123,7 +126,8 @@ public sealed class NodePort : IAsyncDisposable
         await _application.DisposeAsync();
     }
 
-    private static void Configure(KestrelServerOptions kestrel, IPEndPoint address, NodeCertificates? certificates)
+    private static void Configure(
+        KestrelServerOptions kestrel, IPEndPoint address, NodeCertificates? certificates, DirectListener? direct)
     {
         kestrel.AddServerHeader = false;
         kestrel.Limits.MaxConcurrentConnections = NodePortConnectionsMax;
@@ -144,20 +148,13 @@ public sealed class NodePort : IAsyncDisposable
                     await using CancellationTokenRegistration end = certificates.Withdrawn.Register(connection.Abort);
                     await next(connection);
                 });
-                TlsListener.Use(listen, _ => ForNodes(certificates), certificates.AllowsClearText);
+            }
+
+            listen.Use(next => direct?.Precede(next) ?? next);
+            if (certificates is not null)
+            {
+                TlsListener.Use(listen, _ => TlsListener.ForNodes(certificates), certificates.AllowsClearText);
             }
         });
-    }
-
-    private static SslServerAuthenticationOptions ForNodes(NodeCertificates certificates)
-    {
-        CertificatePair pair = certificates.Current;
-        SslServerAuthenticationOptions options = TlsListener.Showing(pair);
-        options.AllowTlsResume = false;
-        options.ClientCertificateRequired = true;
-        options.CertificateChainPolicy = pair.Authorities.CreatePolicy();
-        options.RemoteCertificateValidationCallback = (_, presented, _, errors) => errors == SslPolicyErrors.None
-            && presented is X509Certificate2 node && NodeUri.RegionOf(node) == certificates.Region;
-        return options;
     }
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using DynaCluster.Consensus.Links;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -17,6 +18,9 @@ public sealed record NodePortService(Action<IServiceCollection> Add, Action<IEnd
 
     /// <summary>Each may reject any call to the port, also one to another service.</summary>
     public IReadOnlyList<Func<HttpContext, RequestDelegate, Task>> Gates { get; init; } = [];
+
+    /// <summary>Set for Raft's service, which also takes direct links.</summary>
+    internal PeerLinks? Links { get; init; }
 
     /// <typeparam name="TService">A class derived from the generated base. It is instantiated per call.</typeparam>
     /// <param name="part">The dependency that is injected into the service.</param>

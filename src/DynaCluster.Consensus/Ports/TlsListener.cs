@@ -2,6 +2,7 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Net.Security;
 using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
 using DynaCluster.Protocol.Security;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
@@ -68,6 +69,19 @@ public static class TlsListener
         ServerCertificateContext = pair.Context,
         EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
     };
+
+    /// <summary>Requires a node certificate of the same region.</summary>
+    internal static SslServerAuthenticationOptions ForNodes(NodeCertificates certificates)
+    {
+        CertificatePair pair = certificates.Current;
+        SslServerAuthenticationOptions options = Showing(pair);
+        options.AllowTlsResume = false;
+        options.ClientCertificateRequired = true;
+        options.CertificateChainPolicy = pair.Authorities.CreatePolicy();
+        options.RemoteCertificateValidationCallback = (_, presented, _, errors) => errors == SslPolicyErrors.None
+            && presented is X509Certificate2 node && NodeUri.RegionOf(node) == certificates.Region;
+        return options;
+    }
 
     /// <summary>Ends when a handshake has taken too long, or the connection is asked to close.</summary>
     public static CancellationTokenSource BeginHandshakeTimeout(ConnectionContext connection)

@@ -3,6 +3,7 @@ using DynaCluster.Consensus;
 using DynaCluster.Consensus.Elections;
 using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Logs;
+using DynaCluster.Consensus.Loops;
 using DynaCluster.Consensus.Snapshots;
 using DynaCluster.Model;
 using DynaCluster.Model.Files;
@@ -136,6 +137,7 @@ public sealed class DiskNode
     /// do.</exception>
     internal NodeHost OpenHost(ClusterParts cluster, ILeaderFitness fitness)
     {
+        ObserveLinks(cluster.Own.Metrics.Meter);
         RaftNode raft = new(_log, Links, _settings.Time, Snapshots)
         {
             Fitness = fitness,
@@ -216,6 +218,17 @@ public sealed class DiskNode
             meter.Observe(MetricList.DiskFree, () => _reserve.FreeBytes);
             meter.Observe(MetricList.DiskReserve, () => _reserve.ReserveBytes);
         }
+    }
+
+    private void ObserveLinks(Meter meter)
+    {
+        IEnumerable<LoopWatchdog> loops = RaftLoop.Started.Select(static loop => loop.Watchdog);
+        meter.Observe(LinkMetricList.DirectLinks, () => Links.CountLinks(direct: true));
+        meter.Observe(LinkMetricList.GrpcLinks, () => Links.CountLinks(direct: false));
+        meter.Observe(LinkMetricList.BlockedLoops, () => loops.Sum(static loop => loop.Replacements));
+        meter.Observe(
+            LinkMetricList.LongestRound,
+            () => loops.Select(static loop => loop.LongestRound.TotalSeconds).DefaultIfEmpty().Max());
     }
 
     private void WarnIfDiskSpaceIsLow()

@@ -35,7 +35,7 @@ public sealed record ChannelTls
 
     /// <param name="connection">Closed if the handshake fails.</param>
     /// <exception cref="AuthenticationException">The handshake failed; the message says why.</exception>
-    internal async Task<Stream> ShakeHandsAsync(Stream connection, string host, CancellationToken token)
+    public async Task<Stream> ShakeHandsAsync(Stream connection, string host, CancellationToken token)
     {
         WithdrawableStream stream = new(connection, Own?.Withdrawn ?? CancellationToken.None);
         string? fault = null;

@@ -12,7 +12,7 @@ public static class MetricList
 
     public static IReadOnlyList<MetricDefinition> All
         => [.. s_all, .. StorageMetricList.All, .. StreamMetricList.All, .. StrongMetricList.All,
-            .. VectorMetricList.All, .. OperationMetricList.All];
+            .. VectorMetricList.All, .. OperationMetricList.All, .. LinkMetricList.All];
 
     /// <summary>Whose instruments are exported.</summary>
     public static IReadOnlyList<string> Meters { get; } =

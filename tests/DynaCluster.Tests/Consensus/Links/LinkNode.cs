@@ -30,7 +30,7 @@ public sealed class LinkNode : IAsyncDisposable
         ulong id, TimeProvider? time = null, Guid? cluster = null, Guid? claims = null)
     {
         LinkLog log = new(id);
-        PeerConnect connect = new GrpcPeers(claims ?? cluster ?? Cluster, id, tls: null, PeerRuns.None).ConnectAsync;
+        PeerConnect? connect = claims is { } other ? new GrpcPeers(other, id, null, PeerRuns.None).ConnectAsync : null;
         LinkNode node = new(new PeerLinks(cluster ?? Cluster, id, time ?? TimeProvider.System, log, connect)
         {
             Runs = PeerRuns.None,

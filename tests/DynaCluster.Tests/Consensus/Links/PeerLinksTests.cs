@@ -119,7 +119,6 @@ public sealed class PeerLinksTests
         OutgoingFrames waiting = new(new LinkScope
         {
             Cluster = Guid.Empty,
-            Connect = static (_, _) => throw new InvalidOperationException("nothing is sent"),
             Time = TimeProvider.System,
             Log = NullLogger.Instance,
         });
