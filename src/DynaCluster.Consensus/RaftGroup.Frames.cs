@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using DynaCluster.Consensus.Frames;
 using DynaCluster.Consensus.Links;
 
@@ -17,6 +18,7 @@ public sealed partial class RaftGroup
         _ => ValueTask.CompletedTask,
     };
 
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
     private async ValueTask HandleEntriesAsync(InboundFrame frame)
     {
         if (EntriesRequest.Decode(frame.Body) is { } request)

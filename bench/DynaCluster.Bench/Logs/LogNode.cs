@@ -71,7 +71,7 @@ internal sealed class LogNode(string folder, int node, int groups, bool tcp)
     {
         RocksResources resources = RocksResources.For(MemoryShares.Of(MemoryBytes));
         SegmentLogStore store = SegmentLogStore.Open(Path.Combine(folder, "raftlog"));
-        _log = new NodeLog(store, ProcessEnd.Now);
+        _log = new NodeLog(store, ProcessEnd.Now) { UsesLoops = true };
         _ = new NodeLogThread(_log);
         Flusher flusher = new(
             new FlushLimits { TotalBytesMax = resources.WriteBufferBytes }, FreeSpace.Unlimited, TimeProvider.System,

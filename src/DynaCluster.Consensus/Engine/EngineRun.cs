@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using DynaCluster.Consensus.Elections;
 using DynaCluster.Consensus.Faults;
 using DynaCluster.Consensus.Frames;
@@ -186,9 +187,16 @@ internal sealed class EngineRun : IAsyncDisposable
         }
     }
 
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<EntriesAnswer?> SendAsync(
         ulong replica, EntriesRequest request, CancellationToken token)
     {
+        if (request.IsNotice)
+        {
+            _parts.Links.Notify(_parts.RouteTo(replica), FrameKind.AppendEntries, request);
+            return null;
+        }
+
         using PeerReply reply = await _parts.Links.CallAsync(
             _parts.RouteTo(replica), FrameKind.AppendEntries, request, _parts.Timing.EntriesAnswer, token);
         return reply.Outcome == CallOutcome.Answered ? EntriesAnswer.Decode(reply.Body.Span) : null;

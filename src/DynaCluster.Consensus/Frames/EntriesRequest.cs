@@ -20,6 +20,11 @@ public sealed record EntriesRequest(
     /// <summary>The index up to which all voters have the log, as far as the leader knows.</summary>
     public long CommonIndex { get; init; }
 
+    /// <summary>Whether the request only reports the commit index, and needs no response. It is not encoded.</summary>
+    public bool IsNotice { get; init; }
+
+    bool IFrameBody.ContinuesInline => true;
+
     public int Bytes
     {
         get

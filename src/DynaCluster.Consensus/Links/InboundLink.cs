@@ -54,7 +54,7 @@ internal sealed class InboundLink
     private void Reply<TBody>(in FrameHeader header, TBody body)
         where TBody : IFrameBody
     {
-        if (!_replies.TryAdd(header, body))
+        if (header.Correlation != FrameHeader.NoResponse && !_replies.TryAdd(header, body))
         {
             _scope.Counters.ReplyDropped();
         }

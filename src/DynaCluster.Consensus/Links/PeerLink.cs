@@ -73,7 +73,7 @@ internal sealed class PeerLink : IAsyncDisposable
             return ValueTask.FromCanceled<PeerReply>(token);
         }
 
-        if (Outgoing() is not { } outgoing || _pending.TryBegin(route, timeout) is not { } call)
+        if (Outgoing() is not { } outgoing || _pending.TryBegin(route, timeout, body.ContinuesInline) is not { } call)
         {
             return ValueTask.FromResult(PeerReply.Unavailable);
         }
@@ -88,6 +88,10 @@ internal sealed class PeerLink : IAsyncDisposable
         call.RegisterCancellation(token);
         return outcome;
     }
+
+    public void Notify<TBody>(FrameRoute route, FrameKind kind, TBody body)
+        where TBody : IFrameBody
+        => Outgoing()?.TryAdd(new FrameHeader(_scope.Cluster, route, kind, FrameHeader.NoResponse), body);
 
     public ValueTask<PeerReply> ConfirmAsync(FrameRoute route, long term, TimeSpan timeout, CancellationToken token)
     {

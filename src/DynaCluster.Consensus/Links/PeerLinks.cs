@@ -89,6 +89,11 @@ public sealed class PeerLinks : IAsyncDisposable
             ? link.CallAsync(route, kind, body, timeout, token)
             : ValueTask.FromResult(PeerReply.Unavailable);
 
+    /// <summary>Sends a frame that gets no response, in order with the calls. It may be lost.</summary>
+    public void Notify<TBody>(FrameRoute route, FrameKind kind, TBody body)
+        where TBody : IFrameBody
+        => LinkTo(route.Receiver)?.Notify(route, kind, body);
+
     /// <summary>
     /// Asks the receiver to confirm that its term is not higher than the sender's. The requests of all groups to one
     /// node share a frame. Only <see cref="CallOutcome.Answered"/> is a confirmation. The caller's continuation runs on

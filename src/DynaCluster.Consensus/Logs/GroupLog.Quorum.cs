@@ -12,6 +12,9 @@ public sealed partial class GroupLog
 {
     private readonly Dictionary<ulong, Acknowledgement> _acknowledged = [];
 
+    /// <summary>Raised when this leader has committed further entries.</summary>
+    public event Action? QuorumAdvanced;
+
     /// <summary>
     /// Records a voter's acknowledgement, and commits the entries that a majority of the latest membership has.
     /// Acknowledgements may be late or duplicated.
@@ -124,6 +127,7 @@ public sealed partial class GroupLog
         }
 
         RaiseCommit(quorumIndex);
+        QuorumAdvanced?.Invoke();
     }
 
     /// <summary>The highest index that a majority of the voters has on disk.</summary>

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Model.Log;
@@ -7,7 +8,7 @@ namespace DynaCluster.Consensus.Logs;
 /// <summary>The follower's side.</summary>
 public sealed partial class GroupLog
 {
-    private readonly PriorityQueue<TaskCompletionSource<bool>, long> _durableWaiters = new();
+    private readonly PriorityQueue<DurableWaiter, long> _durableWaiters = new();
     private LogPosition _matched; // a term, and the index up to which this log matches that term's leader
 
     public LogPosition Last => Read(() => new LogPosition(_last, TermOf(_last)));
@@ -36,10 +37,11 @@ public sealed partial class GroupLog
     /// <param name="previous">The log position before the first entry.</param>
     /// <param name="entries">Contiguous entries. If empty, the call only checks that the logs match up to
     /// <paramref name="previous"/>.</param>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<ReceiveVerdict> ReceiveAsync(
         long term, LogPosition previous, IReadOnlyList<LogEntry> entries)
     {
-        Task<bool> durable;
+        DurableWaiter? waiter;
         bool changed;
         lock (_gate)
         {
@@ -57,7 +59,7 @@ public sealed partial class GroupLog
 
             long end = previous.Index + entries.Count;
             _matched = new LogPosition(Math.Max(end, _matched.Term == term ? _matched.Index : 0), term);
-            durable = WhenDurable(end);
+            waiter = AwaitDurable(end);
             changed = !ReferenceEquals(before, Members);
         }
 
@@ -66,7 +68,8 @@ public sealed partial class GroupLog
             MembersChanged?.Invoke();
         }
 
-        return await durable.OnContext() ? ReceiveVerdict.Accepted : ReceiveVerdict.OtherTerm;
+        await (waiter?.Signal.WaitAsync() ?? default);
+        return waiter is null or { IsDurable: true } ? ReceiveVerdict.Accepted : ReceiveVerdict.OtherTerm;
     }
 
     /// <summary>
@@ -213,13 +216,13 @@ public sealed partial class GroupLog
         _matched = _matched with { Index = Math.Min(_matched.Index, first - 1) };
         Volatile.Write(ref _last, first - 1);
         Volatile.Write(ref _durable, Math.Min(_durable, first - 1));
-        (TaskCompletionSource<bool> Element, long Priority)[] kept =
+        (DurableWaiter Element, long Priority)[] kept =
             _durableWaiters.UnorderedItems.Where(w => w.Priority < first).ToArray();
-        foreach ((TaskCompletionSource<bool>? waiter, long index) in _durableWaiters.UnorderedItems)
+        foreach ((DurableWaiter? waiter, long index) in _durableWaiters.UnorderedItems)
         {
             if (index >= first)
             {
-                waiter.TrySetResult(false);
+                waiter.End(isDurable: false);
             }
         }
 
@@ -227,35 +230,49 @@ public sealed partial class GroupLog
         _durableWaiters.EnqueueRange(kept);
     }
 
-    private Task<bool> WhenDurable(long index)
+    /// <returns>Null if the index is durable already.</returns>
+    private DurableWaiter? AwaitDurable(long index)
     {
         if (index <= _durable || index <= _start.Position.Index)
         {
-            return Task.FromResult(true);
+            return null;
         }
 
-        var waiter = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        DurableWaiter waiter = new(Loop?.Links);
         _durableWaiters.Enqueue(waiter, index);
-        return waiter.Task;
+        return waiter;
     }
 
     private void CancelDurableWaiters()
     {
         lock (_gate)
         {
-            while (_durableWaiters.TryDequeue(out TaskCompletionSource<bool>? waiter, out _))
+            while (_durableWaiters.TryDequeue(out DurableWaiter? waiter, out _))
             {
-                waiter.TrySetResult(false);
+                waiter.End(isDurable: false);
             }
         }
     }
 
     private void CompleteDurableWaiters()
     {
-        while (_durableWaiters.TryPeek(out TaskCompletionSource<bool>? waiter, out long index) && index <= _durable)
+        while (_durableWaiters.TryPeek(out DurableWaiter? waiter, out long index) && index <= _durable)
         {
             _durableWaiters.Dequeue();
-            waiter.TrySetResult(true);
+            waiter.End(isDurable: true);
+        }
+    }
+
+    private sealed class DurableWaiter(SignalScheduler? scheduler)
+    {
+        public AsyncSignal Signal { get; } = new() { Scheduler = scheduler };
+
+        public bool IsDurable { get; private set; }
+
+        public void End(bool isDurable)
+        {
+            IsDurable = isDurable;
+            Signal.Set();
         }
     }
 }

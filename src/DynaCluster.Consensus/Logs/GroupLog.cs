@@ -1,3 +1,4 @@
+using DynaCluster.Consensus.Loops;
 using DynaCluster.Model;
 
 namespace DynaCluster.Consensus.Logs;
@@ -32,9 +33,13 @@ public sealed partial class GroupLog : IAsyncDisposable
         _term = ballot.Term;
         _latestMembers = start.Members;
         Identity = identity;
+        Loop = node.UsesLoops ? RaftLoop.For(identity.Group) : null;
     }
 
     public ReplicaIdentity Identity { get; }
+
+    /// <summary>Where the group's tasks run; null for their context or the thread pool.</summary>
+    public RaftLoop? Loop { get; }
 
     /// <inheritdoc cref="NodeLog.Time"/>
     public TimeProvider Time => _node.Time;
@@ -42,7 +47,7 @@ public sealed partial class GroupLog : IAsyncDisposable
     public ClusterTiming Timing => _node.Timing;
 
     /// <summary>The position before the first entry that is still in the log.</summary>
-    public LogPosition Start => Read(() => _start.Position);
+    public LogPosition Start => Volatile.Read(ref _start).Position;
 
     public long LastIndex => Volatile.Read(ref _last);
 

@@ -53,6 +53,10 @@ public sealed class NodeLog
 
     public ClusterTiming Timing { get; init; } = ClusterTiming.Local;
 
+    /// <summary>Whether the groups' tasks run on <see cref="Loops.RaftLoop"/>s, which use the machine's own threads and
+    /// time.</summary>
+    public bool UsesLoops { get; init; }
+
     /// <summary>Runs the reads of entries that are no longer in memory.</summary>
     public ReadScheduler DiskReads { get; init; } = ReadScheduler.Inline;
 

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using DynaCluster.Consensus.Faults;
 using DynaCluster.Consensus.Frames;
 using DynaCluster.Consensus.Logs;
@@ -13,6 +14,7 @@ public sealed class FollowerLog(GroupLog log, Func<ulong, long, ValueTask> hear)
     /// entries that are passed in order are appended in order.
     /// </summary>
     /// <param name="request">Its payloads must stay valid until this completes.</param>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<EntriesAnswer> TakeAsync(ulong leader, EntriesRequest request)
     {
         if (request.Term > log.Term)
@@ -20,7 +22,13 @@ public sealed class FollowerLog(GroupLog log, Func<ulong, long, ValueTask> hear)
             await hear(leader, request.Term);
         }
 
-        EntriesVerdict verdict = await log.ReceiveAsync(request.Term, request.Previous, request.Entries) switch
+        ValueTask<ReceiveVerdict> receiving = log.ReceiveAsync(request.Term, request.Previous, request.Entries);
+        if (!receiving.IsCompleted)
+        {
+            log.Commit(request.CommitIndex); // the earlier entries are applied while these are synced
+        }
+
+        EntriesVerdict verdict = await receiving switch
         {
             ReceiveVerdict.Accepted => EntriesVerdict.Taken,
             ReceiveVerdict.Mismatch => EntriesVerdict.Mismatch,

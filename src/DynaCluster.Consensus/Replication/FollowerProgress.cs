@@ -34,11 +34,12 @@ internal sealed class FollowerProgress(ulong replica, long next)
     public bool IsBehindStart { get; private set; }
 
     /// <summary>Allows an empty request to carry the commit index if there are no entries to send.</summary>
-    public void AskNotice()
+    /// <param name="commit">No request is needed if an earlier one has carried this index.</param>
+    public void AskNotice(long commit)
     {
         lock (_gate)
         {
-            _isNoticeDue = true;
+            _isNoticeDue = _commitSent < commit;
         }
     }
 
@@ -67,16 +68,21 @@ internal sealed class FollowerProgress(ulong replica, long next)
             long commit = log.CommitIndex;
             long last = log.LastIndex;
             bool hasNotice = _isProbeDue || (_isNoticeDue && commit > _commitSent);
+            bool needsResponse = _next <= last || _isProbeDue || _isProbing;
             (_isNoticeDue, _isProbeDue) = (false, false);
             if ((_next > last && !hasNotice && !IsBehindStart) || TryRead(log, last) is not var (previous, entries))
             {
                 return null;
             }
 
-            _inFlight++;
+            _inFlight += needsResponse ? 1 : 0;
             _next = previous.Index + 1 + entries.Count;
             _commitSent = commit;
-            var request = new EntriesRequest(term, previous, entries, commit) { CommonIndex = log.CommonIndex };
+            var request = new EntriesRequest(term, previous, entries, commit)
+            {
+                CommonIndex = log.CommonIndex,
+                IsNotice = !needsResponse,
+            };
             return new Sending(request, start, _probeRound, _matched);
         }
     }
@@ -122,7 +128,7 @@ internal sealed class FollowerProgress(ulong replica, long next)
         return true;
     }
 
-    /// <summary>Records the outcome of a request.</summary>
+    /// <summary>Records the outcome of a request that is not a notice.</summary>
     /// <returns>False if nothing more is sent until <see cref="Resume"/> is called.</returns>
     public bool Note(in Sending sending, in EntriesAnswer? answer)
     {

@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 using DynaCluster.Consensus.Frames;
 using DynaCluster.Consensus.Logs;
@@ -17,16 +19,12 @@ public sealed class Replicator : IAsyncDisposable
     /// <summary>How long a leader waits to retry a voter that did not respond or could not accept entries.</summary>
     internal const int EntriesRetryMilliseconds = 50;
 
-    /// <summary>If no further entry carries a commit to the voters, it is sent separately after this time.</summary>
-    private const int CommitNoticeMilliseconds = 10;
-
-    private static readonly TimeSpan s_noticeDelay = TimeSpan.FromMilliseconds(CommitNoticeMilliseconds);
     private static readonly TimeSpan s_retryDelay = TimeSpan.FromMilliseconds(EntriesRetryMilliseconds);
 
     private readonly GroupLog _log;
-    private readonly AsyncSignal _notice = new();
+    private readonly CommitNotices _notices;
     private readonly SendEntries _send;
-    private readonly List<Task> _sending = [];
+    private readonly List<ValueTask> _sending = [];
     private readonly CancellationTokenSource _stopping = new();
     private readonly TimeProvider _time;
     private readonly AsyncSignal _work = new();
@@ -34,13 +32,18 @@ public sealed class Replicator : IAsyncDisposable
     private volatile FollowerProgress[] _followers = [];
     private volatile ExceptionDispatchInfo? _sendFault;
     private Task _running = Task.CompletedTask;
-    private Task _notifying = Task.CompletedTask;
+    private Membership? _members;
+
+    /// <summary>The commit index that every follower should have been sent by now.</summary>
+    private long _dueCommit;
 
     public Replicator(GroupLog log, long term, SendEntries send, TimeProvider time)
     {
         _log = log;
         _send = send;
         _time = time;
+        _notices = new CommitNotices(log, time, AskNotices);
+        _work.Scheduler = log.Loop?.Links;
         Term = term;
     }
 
@@ -62,8 +65,8 @@ public sealed class Replicator : IAsyncDisposable
     {
         _log.FollowerLags += Probe;
         _log.MembersChanged += _work.Set;
+        _log.QuorumAdvanced += ScheduleNotices;
         _running = ReplicateAsync();
-        _notifying = NotifyCommitsAsync();
     }
 
     /// <summary>Signals that there may be something to send. Almost free if there are no followers.</summary>
@@ -96,19 +99,31 @@ public sealed class Replicator : IAsyncDisposable
     {
         _log.FollowerLags -= Probe;
         _log.MembersChanged -= _work.Set;
+        _log.QuorumAdvanced -= ScheduleNotices;
+        _work.Scheduler = null; // whoever awaits the end must not continue on the loop
         _stopping.Cancel();
         _work.Set();
-        _notice.Set();
     }
 
     public async ValueTask DisposeAsync()
     {
         Stop();
         await _running;
-        await _notifying;
     }
 
     private bool IsOver => _stopping.IsCancellationRequested || _log.Term != Term;
+
+    /// <summary>Returns the state of a completed request to its pool.</summary>
+    private static bool TryRecycle(ValueTask sending)
+    {
+        if (!sending.IsCompleted)
+        {
+            return false;
+        }
+
+        sending.GetAwaiter().GetResult();
+        return true;
+    }
 
     /// <summary>The send loop, which is the only task that starts requests.</summary>
     private async Task ReplicateAsync()
@@ -118,8 +133,13 @@ public sealed class Replicator : IAsyncDisposable
             while (!IsOver)
             {
                 SyncFollowers();
-                Array.ForEach(_followers, SendDue);
-                _sending.RemoveAll(static sending => sending.IsCompleted);
+                _sending.RemoveAll(TryRecycle);
+                foreach (FollowerProgress follower in _followers)
+                {
+                    follower.AskNotice(Volatile.Read(ref _dueCommit));
+                    SendDue(follower);
+                }
+
                 _sendFault?.Throw();
                 await _work.WaitAsync();
             }
@@ -132,10 +152,12 @@ public sealed class Replicator : IAsyncDisposable
         finally
         {
             Stop();
-            foreach (Task sending in _sending)
+            foreach (ValueTask sending in _sending)
             {
                 await sending;
             }
+
+            _notices.Dispose();
         }
     }
 
@@ -147,15 +169,15 @@ public sealed class Replicator : IAsyncDisposable
 
     private void SyncFollowers()
     {
-        ulong[] others = _log.Members.Voters.Where(v => v != _log.Identity.Replica).ToArray();
-        if (!others.SequenceEqual(_followers.Select(f => f.Replica)))
+        if (_log.Members is var members && !ReferenceEquals(members, _members))
         {
-            long next = Math.Max(1, _log.LastIndex);
-            _followers = [.. others.Select(v =>
+            (_members, long next) = (members, Math.Max(1, _log.LastIndex));
+            _followers = [.. members.Voters.Where(v => v != _log.Identity.Replica).Select(v =>
                 _followers.FirstOrDefault(f => f.Replica == v) ?? new FollowerProgress(v, next))];
         }
     }
 
+    [SuppressMessage("Reliability", "CA2012", Justification = "The send loop consumes each of them once.")]
     private void SendDue(FollowerProgress follower)
     {
         while (follower.TryTake(_log, Term) is { } sending)
@@ -170,7 +192,7 @@ public sealed class Replicator : IAsyncDisposable
     }
 
     /// <summary>The other followers do not wait while the disk is read for one that lags.</summary>
-    private async Task ReadStoredAsync(FollowerProgress follower, long first)
+    private async ValueTask ReadStoredAsync(FollowerProgress follower, long first)
     {
         List<LogEntry> entries = await _log.ReadAsync(first, Limits.EntriesRequestBytesMax);
         if (entries.Count == 0)
@@ -181,9 +203,15 @@ public sealed class Replicator : IAsyncDisposable
         follower.EndRead(entries);
     }
 
-    private async Task SendAsync(FollowerProgress follower, FollowerProgress.Sending sending)
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    private async ValueTask SendAsync(FollowerProgress follower, FollowerProgress.Sending sending)
     {
         EntriesAnswer? answer = await _send(follower.Replica, sending.Request, _stopping.Token);
+        if (sending.Request.IsNotice)
+        {
+            return; // if it is lost, the next heartbeat has the commit index too
+        }
+
         if (answer is { Verdict: EntriesVerdict.Taken } taken)
         {
             _log.Acknowledged(follower.Replica, Term, taken.Index, taken.Applied);
@@ -196,7 +224,6 @@ public sealed class Replicator : IAsyncDisposable
         }
 
         bool continues = follower.Note(sending, answer);
-        _notice.Set();
         if (!continues)
         {
             _work.Set();
@@ -206,7 +233,8 @@ public sealed class Replicator : IAsyncDisposable
     }
 
     /// <summary>Wakes the sending loop when a task ends, and passes its fault on to that loop.</summary>
-    private async Task GuardAsync(Task task)
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    private async ValueTask GuardAsync(ValueTask task)
     {
         try
         {
@@ -223,24 +251,17 @@ public sealed class Replicator : IAsyncDisposable
         _work.Set();
     }
 
-    /// <summary>
-    /// Sends the commit index in an empty request when no more entries follow. It waits briefly first, because the next
-    /// entries usually carry the commit index.
-    /// </summary>
-    private async Task NotifyCommitsAsync()
+    private void ScheduleNotices()
     {
-        try
+        if (_followers.Length > 0)
         {
-            while (true)
-            {
-                await _notice.WaitAsync();
-                await Task.Delay(s_noticeDelay, _time, _stopping.Token);
-                Array.ForEach(_followers, static f => f.AskNotice());
-                _work.Set();
-            }
+            _notices.Schedule();
         }
-        catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
-        {
-        }
+    }
+
+    private void AskNotices(long commit)
+    {
+        Volatile.Write(ref _dueCommit, commit);
+        _work.Set();
     }
 }

@@ -74,7 +74,13 @@ public sealed class DiskNode
         _caches = opened.AddDisposable(new CacheShares(_resources, settings.CachesRows, settings.Random));
         _store = opened.AddDisposable(
             SegmentLogStore.Open(Path.Combine(folder, "raftlog"), sync: true, _shares.LogSegmentBytes, settings.Keys));
-        _log = new NodeLog(_store, member.Fatal) { Time = time, Timing = settings.Groups.Timing, DiskReads = _reads };
+        _log = new NodeLog(_store, member.Fatal)
+        {
+            Time = time,
+            Timing = settings.Groups.Timing,
+            DiskReads = _reads,
+            UsesLoops = true,
+        };
         opened.AddDisposable(new NodeLogThread(_log));
         _folders = new ReplicaFolders(Path.Combine(folder, "groups"), _log, _resources, time)
         {

@@ -53,7 +53,7 @@ public sealed partial class HostNode : IAsyncDisposable
     {
         _options = options;
         _store = new BlockingLogStore(SegmentLogStore.Open(Path.Combine(options.Folder, "raftlog"), options.Syncs));
-        _log = new NodeLog(_store, ProcessEnd.Now);
+        _log = new NodeLog(_store, ProcessEnd.Now) { UsesLoops = true };
         _thread = new NodeLogThread(_log);
         _links = new PeerLinks(s_cluster, (ulong)options.Node, TimeProvider.System, _logging.CreateLogger<PeerLinks>())
         {

@@ -213,7 +213,10 @@ public sealed class RaftClusterBed : ReplicatedClusterBed, IAsyncDisposable
             NodePort port = await NodePort.OpenAsync(
                 new IPEndPoint(IPAddress.Loopback, 0), links, NullLoggerFactory.Instance, snapshots);
             NodeLog log = new(
-                place.Store, static (message, cause) => throw new InvalidOperationException(message, cause));
+                place.Store, static (message, cause) => throw new InvalidOperationException(message, cause))
+            {
+                UsesLoops = true,
+            };
             NodeLogThread thread = new(log);
             RecordingState state = new();
             RaftNode node = new(log, links, place.Time, snapshots)

@@ -17,6 +17,16 @@ public sealed class PeerLinksTests
     }
 
     [Fact]
+    public async Task A_notification_is_handled_and_gets_no_response()
+    {
+        await using LinkPair pair = await LinkPair.OpenAsync();
+        pair.NearNode.Links.Notify(LinkPair.Route, FrameKind.AppendEntries, new EncodedBody(new byte[4]));
+        await pair.CallAsync(7);
+        await pair.FarNode.ClosePortAsync();
+        Assert.Equal((2, 1), (pair.FarNode.Links.Counters.FramesReceived, pair.FarNode.Links.Counters.FramesSent));
+    }
+
+    [Fact]
     public async Task A_frame_names_its_group_and_both_replicas()
     {
         TaskCompletionSource<FrameRoute> route = new();

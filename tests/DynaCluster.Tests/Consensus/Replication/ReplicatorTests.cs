@@ -176,6 +176,26 @@ public sealed class ReplicatorTests
     }
 
     [Fact]
+    public async Task Notices_need_no_response()
+    {
+        await using ReplicatorBed bed = await ReplicatorBed.LeadAsync(8, 9);
+        long last = 0;
+        for (int round = 0; round <= ClusterTiming.Local.EntriesRequestsInFlightMax; round++)
+        {
+            last = await bed.AppendAsync(1, 10, last);
+            await bed.TakeAsync(8, last);
+            await bed.Bed.AppliedAsync(last);
+            do
+            {
+                await PassAsync(bed, () => bed.IsSentTo(8));
+            }
+            while ((await bed.SentToAsync(8)).Request.CommitIndex < last);
+        }
+
+        Assert.Equal(last, bed.Bed.Log.CommitIndex);
+    }
+
+    [Fact]
     public async Task Hazard05_what_two_of_five_have_whole_and_one_in_part_is_committed_in_part()
     {
         await using ReplicatorBed bed = await ReplicatorBed.LeadAsync(8, 9, 10, 11);
