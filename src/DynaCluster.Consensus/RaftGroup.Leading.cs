@@ -44,6 +44,7 @@ public sealed partial class RaftGroup
             Events = _node.Events,
             Rules = new ElectionRules(Log, _state, _node.Fitness, _timing, _node.Time),
             Fitness = _node.Fitness,
+            Heartbeats = _node.Heartbeats,
             Folder = EngineFolder,
         };
         return _engine = await EngineRun.StartAsync(parts, token);

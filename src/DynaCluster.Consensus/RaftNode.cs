@@ -1,4 +1,5 @@
 using DynaCluster.Consensus.Elections;
+using DynaCluster.Consensus.Engine;
 using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Consensus.Snapshots;
@@ -16,4 +17,6 @@ public sealed record RaftNode(NodeLog Log, PeerLinks Links, TimeProvider Time, S
     public required ILeaderFitness Fitness { get; init; }
 
     public ILogger Events { get; init; } = NullLogger.Instance;
+
+    internal HeartbeatClock Heartbeats { get; } = new(new ElectionTiming(Log.Timing).Heartbeat, Time);
 }

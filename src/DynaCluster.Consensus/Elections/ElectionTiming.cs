@@ -32,6 +32,9 @@ public sealed class ElectionTiming(ClusterTiming cluster, double scale = 1)
     /// </summary>
     public TimeSpan PauseMax => Answer > scale * s_collectionMax ? Answer : scale * s_collectionMax;
 
+    /// <summary>The time between the heartbeats of a node's leaders.</summary>
+    public TimeSpan Heartbeat => 0.8 * Answer;
+
     /// <summary>A heartbeat without a response is sent again after this long.</summary>
     public TimeSpan HeartbeatRetry => Answer / 3;
 

@@ -28,7 +28,11 @@ internal sealed class EngineParts : IClusterMemberConfiguration
 
     public ulong Replica => Log.Identity.Replica;
 
-    public double HeartbeatThreshold => 0.5;
+    public required HeartbeatClock Heartbeats { get; init; }
+
+    /// <summary>The engine's own heartbeats, after this part of its election timeout, would be later than those of
+    /// <see cref="Heartbeats"/>.</summary>
+    public double HeartbeatThreshold => 0.9;
 
     public ElectionTimeout ElectionTimeout => new()
     {

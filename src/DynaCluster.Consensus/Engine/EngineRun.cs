@@ -17,6 +17,7 @@ internal sealed class EngineRun : IAsyncDisposable
     private readonly List<Replicator> _replicators = [];
     private Task? _ending;
     private bool _stopped;
+    private long _roundEndedAt;
 
     private EngineRun(EngineParts parts)
     {
@@ -61,6 +62,7 @@ internal sealed class EngineRun : IAsyncDisposable
             }
 
             await engine._cluster.StartAsync(token);
+            parts.Heartbeats.Tick += engine.Beat;
             return engine;
         }
         catch
@@ -75,14 +77,19 @@ internal sealed class EngineRun : IAsyncDisposable
         => _cluster.WaitForLeadershipAsync(token);
 
     /// <summary>
-    /// Checks that the leading engine completes a new heartbeat round and that replication is still running. The
-    /// engine's loop can die without the engine noticing.
+    /// Checks that the leading engine has just completed a heartbeat round or completes a new one, and that replication
+    /// is still running. The engine's loop can die without the engine noticing.
     /// </summary>
     public async Task<bool> FinishesRoundAsync()
     {
         try
         {
-            await _cluster.ForceReplicationAsync().AsTask().WaitAsync(_parts.Timing.TwoRounds, _parts.Time);
+            long endedAt = Interlocked.Exchange(ref _roundEndedAt, 0);
+            if (endedAt == 0 || _parts.Time.GetElapsedTime(endedAt) > _parts.Timing.Answer)
+            {
+                await _cluster.ForceReplicationAsync().AsTask().WaitAsync(_parts.Timing.TwoRounds, _parts.Time);
+            }
+
             return Replicator is { Running.IsCompleted: false };
         }
         catch (Exception)
@@ -106,8 +113,31 @@ internal sealed class EngineRun : IAsyncDisposable
         }
     }
 
+    private void Beat()
+    {
+        if (Replicator is { Running.IsCompleted: false } && !_parts.Log.Members.IsAlone(_parts.Replica))
+        {
+            _ = BeatAsync();
+        }
+    }
+
+    /// <summary>Never faults. It ends with the round or with the engine.</summary>
+    private async Task BeatAsync()
+    {
+        try
+        {
+            await _cluster.ForceReplicationAsync();
+            Volatile.Write(ref _roundEndedAt, _parts.Time.GetTimestamp());
+        }
+        catch (Exception)
+        {
+            // The leadership has ended, or the next check finds that the engine has failed.
+        }
+    }
+
     private async Task EndAsync()
     {
+        _parts.Heartbeats.Tick -= Beat;
         await StopReplicatorsAsync();
         try
         {

@@ -35,6 +35,9 @@ internal sealed class OutgoingFrames(LinkScope scope)
     /// carries them all. After this time, the response is considered lost.</summary>
     internal static readonly TimeSpan LinkConfirmPatience = TimeSpan.FromMilliseconds(10);
 
+    /// <summary>How long a heartbeat waits for those of the other groups, unless another frame is sent.</summary>
+    private static readonly TimeSpan s_heartbeatDelay = TimeSpan.FromMilliseconds(2);
+
     private readonly TaskCompletionSource _closing = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _gate = new();
     private readonly AsyncSignal _signal = new();
@@ -42,6 +45,7 @@ internal sealed class OutgoingFrames(LinkScope scope)
     private long _confirmsSentAt;
     private int _bytes;
     private bool _closed;
+    private bool _isGathering;
     private bool _hasConfirmsInFlight;
     private FrameBatch? _openBatch;
     private FrameBatch? _confirms;
@@ -62,7 +66,11 @@ internal sealed class OutgoingFrames(LinkScope scope)
         bool added = bytes >= LinkFrameAloneBytes
             ? TryAddAsOwnBatch(header, body, bytes)
             : TryAddToOpenBatch(header, body, bytes);
-        if (added)
+        if (added && header.Kind == FrameKind.Heartbeat && _loop is { } loop)
+        {
+            GatherHeartbeats(loop);
+        }
+        else if (added)
         {
             _signal.Set();
         }
@@ -166,6 +174,18 @@ internal sealed class OutgoingFrames(LinkScope scope)
 
         _closing.TrySetResult();
         _signal.Set();
+    }
+
+    private void GatherHeartbeats(RaftLoop loop)
+    {
+        if (!Interlocked.Exchange(ref _isGathering, true))
+        {
+            loop.CallAfter(s_heartbeatDelay, () =>
+            {
+                Volatile.Write(ref _isGathering, false);
+                _signal.Set();
+            });
+        }
     }
 
     private bool TryAddToOpenBatch<TBody>(in FrameHeader header, TBody body, int bytes)

@@ -93,8 +93,10 @@ public sealed class PeerLinksTests
         Assert.Equal(Enumerable.Range(1, 1000), handed);
     }
 
-    [Fact]
-    public async Task A_group_that_blocks_holds_up_no_other()
+    [Theory]
+    [InlineData(FrameKind.AppendEntries)]
+    [InlineData(FrameKind.Heartbeat)]
+    public async Task HazardL11_A_group_that_blocks_holds_up_no_other(FrameKind kind)
     {
         using ManualResetEventSlim blocked = new();
         await using LinkPair pair = await LinkPair.OpenAsync(new ScriptedReceiver(frame =>
@@ -104,9 +106,9 @@ public sealed class PeerLinksTests
         }));
         pair.FarNode.Links.Register(6, 13, new ScriptedReceiver());
         pair.NearNode.Links.Directory.Set(13, pair.FarNode.Address);
-        Task<(CallOutcome Outcome, RefusalReason Refusal, int Number)> first = pair.CallAsync(1);
+        Task<(CallOutcome Outcome, RefusalReason Refusal, int Number)> first = pair.CallAsync(1, kind: kind);
         (CallOutcome Outcome, RefusalReason Refusal, int Number) other = await pair.CallAsync(
-            2, group: 6, receiver: 13);
+            2, group: 6, receiver: 13, kind);
         blocked.Set();
         await first;
         Assert.Equal(2, other.Number);
