@@ -1,4 +1,5 @@
 using DynaCluster.Model.Errors;
+using DynaCluster.Model.Flows;
 using DynaCluster.Model.Log;
 
 namespace DynaCluster.Consensus;
@@ -11,6 +12,9 @@ namespace DynaCluster.Consensus;
 public interface IReplicatedLog : IAsyncDisposable
 {
     uint Group { get; }
+
+    /// <summary>Where the task that appends should run, once the log is started; null for the thread pool.</summary>
+    SignalScheduler? Scheduler => null;
 
     /// <summary>Highest index that is committed (durable on a majority). Never moves back.</summary>
     long CommitIndex { get; }

@@ -6,6 +6,7 @@ using DynaCluster.Consensus.Logs;
 using DynaCluster.Consensus.Replication;
 using DynaCluster.Consensus.Snapshots;
 using DynaCluster.Model;
+using DynaCluster.Model.Flows;
 
 namespace DynaCluster.Consensus;
 
@@ -48,6 +49,8 @@ public sealed partial class RaftGroup : IReplicatedLog
     }
 
     public uint Group => _identity.Group;
+
+    public SignalScheduler? Scheduler => Log.Loop?.Groups;
 
     public long CommitIndex => _log?.CommitIndex ?? 0;
 

@@ -13,6 +13,9 @@ public static partial class Limits
     /// <summary>The most that one write may stage. The rest of its entry is table totals and the header.</summary>
     public const int WriteEffectBytesMax = LogEntryBytesMax - (256 * 1024);
 
+    /// <summary>A group with more bytes than this to evaluate or to apply leaves the thread of the links.</summary>
+    public const int LoopWorkBytesMax = 256 * 1024;
+
     /// <summary>The HTTP/2 flow control window in each direction.</summary>
     public const int LinkWindowBytes = 4 * 1024 * 1024;
 

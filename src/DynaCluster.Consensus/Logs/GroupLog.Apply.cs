@@ -1,4 +1,5 @@
 using DynaCluster.Consensus.Faults;
+using DynaCluster.Consensus.Loops;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
@@ -62,6 +63,11 @@ public sealed partial class GroupLog
             while (!IsClosed)
             {
                 await _applySignal.WaitAsync();
+                if (RaftLoop.IsCurrent && !IsApplyShort)
+                {
+                    await Task.Yield();
+                }
+
                 while (TakeApplyBatch() is var count && count > 0)
                 {
                     FailPoints.Reach(FailPoint.CommittedBeforeApplied);
@@ -77,6 +83,11 @@ public sealed partial class GroupLog
                     Invariant.That(_state.FlushedIndex <= _state.AppliedIndex);
                     TruncateFlushed();
                     FinishApplyBatch(_applyBatch[count - 1].Index);
+                    if (RaftLoop.IsCurrent && AppliedIndex < CommitIndex)
+                    {
+                        _applySignal.Set(); // the other groups come first (hazard L10)
+                        break;
+                    }
                 }
             }
         }
@@ -93,7 +104,19 @@ public sealed partial class GroupLog
         }
     }
 
-    private bool IsClosed => Read(() => _disposed);
+    private bool IsClosed => Volatile.Read(ref _disposed);
+
+    /// <summary>Whether the entries that are not applied are small, and all in memory (hazard L9).</summary>
+    private bool IsApplyShort
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _unappliedBytes <= Limits.LoopWorkBytesMax && _recent.Count > 0 && _recent.First <= _applied + 1;
+            }
+        }
+    }
 
     /// <summary>
     /// Loads the next batch of committed entries from memory or from the store, and returns its size.

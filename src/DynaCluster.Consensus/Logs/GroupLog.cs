@@ -34,6 +34,7 @@ public sealed partial class GroupLog : IAsyncDisposable
         _latestMembers = start.Members;
         Identity = identity;
         Loop = node.UsesLoops ? RaftLoop.For(identity.Group) : null;
+        _applySignal.Scheduler = Loop?.Groups;
     }
 
     public ReplicaIdentity Identity { get; }
@@ -126,6 +127,7 @@ public sealed partial class GroupLog : IAsyncDisposable
         }
 
         _node.Deregister(this);
+        _applySignal.Scheduler = null; // the caller must not continue on the loop
         _applySignal.Set();
         await _applying;
         CancelWaiters();

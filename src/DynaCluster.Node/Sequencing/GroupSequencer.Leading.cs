@@ -1,4 +1,5 @@
 using DynaCluster.Consensus;
+using DynaCluster.Consensus.Loops;
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Telemetry;
@@ -95,6 +96,7 @@ internal sealed partial class GroupSequencer
         _parts.Serving();
         try
         {
+            int steps = 0;
             while (IsLeading(epoch.Leadership))
             {
                 CollectSettled();
@@ -111,15 +113,29 @@ internal sealed partial class GroupSequencer
                     break;
                 }
 
-                if (!(_split is null ? Step(epoch) : Close(epoch)))
+                if (RaftLoop.IsCurrent && IsStepLong(++steps))
+                {
+                    await Task.Yield();
+                }
+                else if (!(_split is null ? Step(epoch) : Close(epoch)))
                 {
                     await _signal.WaitAsync();
+                    steps = 0;
                 }
             }
         }
         finally
         {
             EndEpoch();
+        }
+    }
+
+    /// <summary>A turn on the loop has one small entry, and the step that finds nothing more (hazard L10).</summary>
+    private bool IsStepLong(int steps)
+    {
+        lock (_queueLock)
+        {
+            return _queues.Count > 0 && (steps > 2 || _queues.Bytes > Limits.LoopWorkBytesMax);
         }
     }
 

@@ -103,6 +103,7 @@ internal sealed partial class GroupSequencer : IAsyncDisposable
     public void Start()
     {
         _timer = _parts.Time.CreateTimer(_ => OnTick(), null, s_tick, s_tick);
+        _signal.Scheduler = _parts.Log.Scheduler;
         _running = RunAsync();
     }
 
@@ -114,6 +115,7 @@ internal sealed partial class GroupSequencer : IAsyncDisposable
     /// </summary>
     public async Task StopAsync(TimeSpan bound)
     {
+        _signal.Scheduler = null; // the caller must not continue on the loop
         await _stop.CancelOnContextAsync();
         _signal.Set();
         await _running;
@@ -183,8 +185,11 @@ internal sealed partial class GroupSequencer : IAsyncDisposable
     private void OnTick()
     {
         _parts.InFlight.Expire(_parts.Time.GetTimestamp());
-        _ticked = true;
-        _signal.Set();
+        if (QueueLength > 0 || _sideTasks.Count > 0) // an idle group wakes no thread
+        {
+            _ticked = true;
+            _signal.Set();
+        }
     }
 
     private void EndQueued(long arrivedUpTo)
