@@ -16,8 +16,12 @@ public interface IReplicatedLog : IAsyncDisposable
     /// <summary>Where the task that appends should run, once the log is started; null for the thread pool.</summary>
     SignalScheduler? Scheduler => null;
 
-    /// <summary>Highest index that is committed (durable on a majority). Never moves back.</summary>
+    /// <summary>Highest index that is durable on a majority and on this node. Never moves back.</summary>
     long CommitIndex { get; }
+
+    /// <summary>Highest index that is known to be durable on a majority. It exceeds <see cref="CommitIndex"/> while a
+    /// leader's own disk is slower than those of its followers.</summary>
+    long QuorumIndex => CommitIndex;
 
     /// <summary>The index of the last entry in this replica's log, committed or not.</summary>
     long LastIndex => CommitIndex;
@@ -77,6 +81,19 @@ public interface IReplicatedLog : IAsyncDisposable
     /// leadership has ended or could not be confirmed.
     /// </summary>
     ValueTask<bool> ConfirmLeadershipAsync(Leadership leadership, CancellationToken token);
+
+    /// <summary>The read barrier without its wait. The read must still show everything up to the
+    /// <see cref="QuorumIndex"/> from before this call.</summary>
+    ValueTask<bool> ConfirmTermAsync(Leadership leadership, CancellationToken token)
+        => ConfirmLeadershipAsync(leadership, token);
+
+    /// <summary>False if it is certain that a read has the same result now as after a committed entry.</summary>
+    /// <param name="committed">That entry. Its term may be 0 if it is unknown.</param>
+    /// <param name="affects">Tests the payload of an unapplied entry. It runs under a lock.</param>
+    bool MayAffect(LogPosition committed, Func<ReadOnlyMemory<byte>, bool> affects) => true;
+
+    /// <summary>Whether a committed entry waits for a slow sync here, so that others will apply it sooner.</summary>
+    bool IsDelayedByDisk(long index) => false;
 
     /// <summary>Completes when the state has applied the index.</summary>
     ValueTask WaitForAppliedAsync(long index, CancellationToken token);
@@ -158,6 +175,16 @@ public abstract class ReplicatedState
     /// <param name="entries">Contiguous entries of all kinds, starting at AppliedIndex + 1. The payloads are valid only
     /// during the call.</param>
     public abstract void Apply(ReadOnlySpan<LogEntry> entries);
+
+    /// <summary>Whether a committed entry is certain to take effect. Every earlier entry is applied, or has got true.
+    /// It runs under the log's lock, and concurrently with <see cref="Apply"/>.</summary>
+    public virtual bool WillAccept(in LogEntry entry) => false;
+
+    /// <summary>Reports such an entry, which this leader's own disk may still lack. Calls are concurrent with all
+    /// others, and may be out of order.</summary>
+    public virtual void NoteReplicated(LogPosition position)
+    {
+    }
 
     /// <summary>Requests a flush soon, because this group pins too much of the log. Returns immediately.</summary>
     public abstract void RequestFlush();

@@ -52,6 +52,8 @@ public sealed partial class RaftGroup : IReplicatedLog
 
     public SignalScheduler? Scheduler => Log.Loop?.Groups;
 
+    public long QuorumIndex => _log?.QuorumIndex ?? 0;
+
     public long CommitIndex => _log?.CommitIndex ?? 0;
 
     public long LastIndex => _log?.LastIndex ?? 0;
@@ -124,7 +126,18 @@ public sealed partial class RaftGroup : IReplicatedLog
 
     public async ValueTask<bool> ConfirmLeadershipAsync(Leadership leadership, CancellationToken token)
     {
-        long readIndex = Log.CommitIndex;
+        long readIndex = Log.QuorumIndex;
+        return await ConfirmTermAsync(leadership, token)
+            && await Log.TryWaitForAppliedAsync(readIndex, leadership.Lost, token) && Holds(leadership);
+    }
+
+    public bool IsDelayedByDisk(long index) => Log.IsDelayedByDisk(index);
+
+    public bool MayAffect(LogPosition committed, Func<ReadOnlyMemory<byte>, bool> affects)
+        => Log.MayAffect(committed, affects);
+
+    public async ValueTask<bool> ConfirmTermAsync(Leadership leadership, CancellationToken token)
+    {
         if (!Holds(leadership))
         {
             return false;
@@ -140,11 +153,6 @@ public sealed partial class RaftGroup : IReplicatedLog
             {
                 return false;
             }
-        }
-
-        if (Log.AppliedIndex < readIndex)
-        {
-            await Log.WaitForAppliedAsync(readIndex, token);
         }
 
         return Holds(leadership);

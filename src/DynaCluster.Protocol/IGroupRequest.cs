@@ -66,8 +66,16 @@ public interface IReplicaRead : IGroupRequest
 
     bool Consistent => false;
 
-    /// <summary>The log index that a replica must have applied before it responds.</summary>
+    /// <summary>The log index whose effects the response must show.</summary>
     long LeastIndex { get; set; }
+
+    /// <summary>The term of that entry, or 0. With it, a follower need not wait for entries that change other keys.
+    /// Reads that always wait do not carry it.</summary>
+    long LeastTerm
+    {
+        get => 0;
+        set { }
+    }
 }
 
 /// <summary>A response from a partition group.</summary>

@@ -23,7 +23,7 @@ public sealed class ClusterPartitions(
     private const int HopsMax = 3;
 
     private readonly ConcurrentDictionary<uint, KnownLeader> _leaders = new();
-    private readonly ConcurrentDictionary<uint, AnsweredIndex> _answered = new();
+    private readonly ConcurrentDictionary<uint, AnsweredEntry> _answered = new();
 
     /// <summary>The leader's node according to this node's replica of a group; 0 if there is no local replica, or it
     /// has heard from no leader since the last election began.</summary>
@@ -95,9 +95,10 @@ public sealed class ClusterPartitions(
         RoutingTable now = table();
         uint group = request.Group;
         int count = now.NodesOf(group).Length;
-        if (_answered.TryGetValue(group, out AnsweredIndex? answered))
+        request.LeastTerm = 0;
+        if (_answered.TryGetValue(group, out AnsweredEntry? answered) && answered.Index >= request.LeastIndex)
         {
-            request.LeastIndex = Math.Max(request.LeastIndex, answered.Highest);
+            (request.LeastIndex, request.LeastTerm) = answered;
         }
 
         for (int i = 0; i < count; i++)
@@ -136,16 +137,18 @@ public sealed class ClusterPartitions(
     /// <summary>Records a write's applied index, so that every later read through this node reflects it.</summary>
     private void Note(uint group, IGroupAnswer answer)
     {
-        long applied = answer switch
+        AnsweredEntry? entry = answer switch
         {
-            WriteResponse write => write.AppliedIndex,
-            TransactResponse transaction => transaction.AppliedIndex,
-            SettleResponse settled => settled.AppliedIndex,
-            _ => 0,
+            WriteResponse write => new(write.AppliedIndex, write.AppliedTerm),
+            TransactResponse transaction => new(transaction.AppliedIndex, transaction.AppliedTerm),
+            SettleResponse settled => new(settled.AppliedIndex, settled.AppliedTerm),
+            _ => null,
         };
-        if (applied > 0)
+        if (entry is { Index: > 0 })
         {
-            _answered.GetOrAdd(group, static _ => new AnsweredIndex()).Raise(applied);
+            _answered.AddOrUpdate(
+                group, static (_, next) => next, static (_, known, next) => next.Index > known.Index ? next : known,
+                entry);
         }
     }
 
@@ -193,25 +196,6 @@ public sealed class ClusterPartitions(
     /// <param name="Heard">The leader according to the local replica when this was recorded.</param>
     private readonly record struct KnownLeader(ulong Node, ulong Heard);
 
-    /// <summary>The highest applied index seen in a group's write responses. Thread-safe.</summary>
-    private sealed class AnsweredIndex
-    {
-        private long _highest;
-
-        public long Highest => Interlocked.Read(ref _highest);
-
-        public void Raise(long index)
-        {
-            for (long known = Highest; index > known;)
-            {
-                long before = Interlocked.CompareExchange(ref _highest, index, known);
-                if (before == known)
-                {
-                    return;
-                }
-
-                known = before;
-            }
-        }
-    }
+    /// <summary>The latest log entry that a group's write responses have named.</summary>
+    private sealed record AnsweredEntry(long Index, long Term);
 }

@@ -83,6 +83,11 @@ public sealed partial class GroupLog
                     Invariant.That(_state.FlushedIndex <= _state.AppliedIndex);
                     TruncateFlushed();
                     FinishApplyBatch(_applyBatch[count - 1].Index);
+                    if (QuorumIndex > DurableIndex)
+                    {
+                        AdvanceLeaderCommit(); // the entries behind these may be certain now
+                    }
+
                     if (RaftLoop.IsCurrent && AppliedIndex < CommitIndex)
                     {
                         _applySignal.Set(); // the other groups come first (hazard L10)

@@ -20,7 +20,7 @@ public sealed partial class GroupLog
     {
         lock (_gate)
         {
-            LogPosition committed = new(_commit, TermOf(_commit));
+            LogPosition committed = new(QuorumIndex, TermOf(QuorumIndex));
             return (committed, committed.Term == _ballot.Term ? _stamps.GetValueOrDefault(voter) : 0);
         }
     }

@@ -11,9 +11,13 @@ namespace DynaCluster.Consensus.Logs;
 public sealed partial class GroupLog
 {
     private readonly Dictionary<ulong, Acknowledgement> _acknowledged = [];
+    private long _quorum;
 
-    /// <summary>Raised when this leader has committed further entries.</summary>
+    /// <summary>Raised when this leader has raised <see cref="QuorumIndex"/>.</summary>
     public event Action? QuorumAdvanced;
+
+    /// <inheritdoc cref="IReplicatedLog.QuorumIndex"/>
+    public long QuorumIndex => Math.Max(Volatile.Read(ref _quorum), CommitIndex);
 
     /// <summary>
     /// Records a voter's acknowledgement, and commits the entries that a majority of the latest membership has.
@@ -111,6 +115,7 @@ public sealed partial class GroupLog
     private void AdvanceLeaderCommit()
     {
         long quorumIndex;
+        LogPosition? early;
         lock (_gate)
         {
             if (_replicatingTerm == 0 || _replicatingTerm != _ballot.Term)
@@ -119,19 +124,27 @@ public sealed partial class GroupLog
             }
 
             Membership members = Members;
-            quorumIndex = members.IsAlone(Identity.Replica) ? _durable : QuorumIndex(members);
+            quorumIndex = members.IsAlone(Identity.Replica) ? _durable : MajorityIndex(members);
             if (quorumIndex <= _commit || (!members.IsAlone(Identity.Replica) && TermOf(quorumIndex) != _ballot.Term))
             {
                 return;
             }
+
+            Volatile.Write(ref _quorum, Math.Max(_quorum, quorumIndex)); // reads see it before any acknowledgement
+            early = quorumIndex > _durable ? AdvanceCertain(quorumIndex) : null;
         }
 
         RaiseCommit(quorumIndex);
+        if (early is { } position)
+        {
+            _state.NoteReplicated(position);
+        }
+
         QuorumAdvanced?.Invoke();
     }
 
     /// <summary>The highest index that a majority of the voters has on disk.</summary>
-    private long QuorumIndex(Membership members)
+    private long MajorityIndex(Membership members)
     {
         Span<long> durable = stackalloc long[members.Voters.Count];
         for (int i = 0; i < durable.Length; i++)

@@ -102,7 +102,7 @@ public sealed partial class GroupLog
     {
         lock (_gate)
         {
-            long target = Math.Min(index, _durable);
+            long target = Math.Min(index, _durable); // the state must never be ahead of its own log (hazard L13)
             if (target <= _commit)
             {
                 return _commit;
@@ -215,6 +215,8 @@ public sealed partial class GroupLog
         RemoveTruncationPoints(first);
         _matched = _matched with { Index = Math.Min(_matched.Index, first - 1) };
         Volatile.Write(ref _last, first - 1);
+        Volatile.Write(ref _quorum, Math.Min(_quorum, first - 1)); // only a later era replaces these (hazard X15)
+        _certain = Math.Min(_certain, first - 1);
         Volatile.Write(ref _durable, Math.Min(_durable, first - 1));
         (DurableWaiter Element, long Priority)[] kept =
             _durableWaiters.UnorderedItems.Where(w => w.Priority < first).ToArray();

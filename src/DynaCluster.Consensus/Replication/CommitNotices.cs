@@ -27,7 +27,7 @@ internal sealed class CommitNotices : IDisposable
         {
             long commit = Interlocked.Exchange(ref _scheduled, 0);
             isDue(commit);
-            if (log.CommitIndex > commit)
+            if (log.QuorumIndex > commit)
             {
                 Schedule();
             }
@@ -39,7 +39,7 @@ internal sealed class CommitNotices : IDisposable
 
     public void Schedule()
     {
-        if (_log.CommitIndex is > 0 and var commit && Interlocked.CompareExchange(ref _scheduled, commit, 0) == 0)
+        if (_log.QuorumIndex is > 0 and var commit && Interlocked.CompareExchange(ref _scheduled, commit, 0) == 0)
         {
             _log.Loop?.CallAfter(s_delay, _report);
             _timer?.Change(s_delay, Timeout.InfiniteTimeSpan);

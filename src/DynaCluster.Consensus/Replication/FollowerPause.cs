@@ -28,7 +28,7 @@ internal sealed class FollowerPause(GroupLog log, SendEntries send, Func<ulong, 
         {
             long last = log.LastIndex;
             await Task.Delay(log.Timing.Extend(s_commitTimeout, roundTrips: 1), time, token);
-            if (log.CommitIndex < last)
+            if (log.QuorumIndex < last)
             {
                 Volatile.Write(ref _resumedUntil, time.GetTimestamp() + (ResumedSeconds * time.TimestampFrequency));
             }

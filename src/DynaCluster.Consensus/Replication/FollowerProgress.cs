@@ -65,7 +65,7 @@ internal sealed class FollowerProgress(ulong replica, long next)
 
             long start = log.Start.Index;
             _next = Math.Max(_next, start + 1); // earlier entries are truncated; the follower may have the start
-            long commit = log.CommitIndex;
+            long commit = log.QuorumIndex;
             long last = log.LastIndex;
             bool hasNotice = _isProbeDue || (_isNoticeDue && commit > _commitSent);
             bool needsResponse = _next <= last || _isProbeDue || _isProbing;

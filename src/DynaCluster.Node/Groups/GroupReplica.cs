@@ -33,9 +33,7 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
     private readonly Func<PartitionState, GetRequest, IGroupAnswer> _readItem =
         (state, request) => ItemRead.Read(state, core.Schemas.Find(request.Target.Table), request);
 
-    /// <summary>The timestamp until which the last confirmation of this leader allows eventually consistent reads.
-    /// </summary>
-    private long _leaderFreshUntil;
+    private volatile Confirmation _confirmed = new(0, 0);
 
     public ReplicaIdentity Identity => identity;
 
@@ -116,17 +114,8 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
     /// <summary>
     /// The read barrier. If it returns true, this replica has applied everything that was committed before the call.
     /// </summary>
-    public async ValueTask<bool> ConfirmAsync(CancellationToken token)
-    {
-        try
-        {
-            return Sequencer.Leadership is { } leadership && await Log.ConfirmLeadershipAsync(leadership, token);
-        }
-        catch (OperationCanceledException) when (!token.IsCancellationRequested)
-        {
-            return false; // the log was closed while the barrier waited for entries to be applied
-        }
-    }
+    public ValueTask<bool> ConfirmAsync(CancellationToken token)
+        => ConfirmAsync(Sequencer.Leadership, waitsForApply: true, token);
 
     /// <summary>Transfers leadership to the first other voter that accepts it.</summary>
     /// <returns>False if no voter accepted in time, or if this replica is not the leader.</returns>
@@ -191,7 +180,7 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
         }
 
         WriteResponse response = await Sequencer.SubmitAsync(ItemWrite.Of(request)).WaitAsync(token);
-        response.AppliedIndex = State.AppliedIndex; // includes this write, which is already applied here
+        (response.AppliedIndex, response.AppliedTerm) = Sequencer.Acknowledged;
         return response;
     }
 
@@ -205,7 +194,7 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
         }
 
         TransactResponse response = await TransactWrite.SubmitAsync(core, request).WaitAsync(token);
-        response.AppliedIndex = State.AppliedIndex; // includes this write, which is already applied here
+        (response.AppliedIndex, response.AppliedTerm) = Sequencer.Acknowledged;
         return response;
     }
 
@@ -228,7 +217,7 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
     private async ValueTask<IGroupAnswer> SettleAsync(SettleRequest request, CancellationToken token)
     {
         SettleResponse response = await SettleWrite.SubmitAsync(core, request).WaitAsync(token);
-        response.AppliedIndex = State.AppliedIndex; // includes this write, which is already applied here
+        (response.AppliedIndex, response.AppliedTerm) = Sequencer.Acknowledged;
         return response;
     }
 
@@ -255,13 +244,13 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
     }
 
     private async ValueTask<IGroupAnswer> GetAsync(GetRequest request, CancellationToken token)
-        => await AdmitAsync(request.Target, request.Consistent, request.LeastIndex, token) is { } error
+        => await AdmitAsync(request, request.Target, token) is { } error
             ? new GetResponse { Error = error }
             : UnlessDropped(request, await ReadAsync(request.Target.Table, request, _readItem));
 
     private async ValueTask<IGroupAnswer> ReadRangeAsync(RangeRequest request, CancellationToken token)
     {
-        if (await AdmitAsync(request.Target, request.Consistent, request.LeastIndex, token) is { } error)
+        if (await AdmitAsync(request, request.Target, token) is { } error)
         {
             return new RangeResponse { Error = error };
         }
@@ -284,7 +273,7 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
 
     private async ValueTask<IGroupAnswer> SearchAsync(VectorSearchRequest request, CancellationToken token)
     {
-        if (await AdmitAsync(request.Target, consistent: false, request.LeastIndex, token) is { } error)
+        if (await AdmitAsync(request, request.Target, token) is { } error)
         {
             return new VectorSearchResponse { Error = error };
         }
@@ -307,7 +296,7 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
             return await ReadAsync(known.Id, request, (state, _) => StatisticsRead.Read(state, known, others));
         }
 
-        return await AdmitAsync(request.Target, consistent: false, request.LeastIndex, token) is { } error
+        return await AdmitAsync(request, request.Target, token) is { } error
             ? new TableStatisticsResponse { Error = error }
             : await ReadAsync(
                 request.Target.Table,
@@ -321,7 +310,7 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
     /// </summary>
     private async ValueTask<IGroupAnswer> ReadChangesAsync(ChangesRequest request, CancellationToken token)
     {
-        if (!await IsFreshAsync(request.LeastIndex, token))
+        if (!await IsFreshAsync(request, request.LeastIndex, token))
         {
             return new ChangesResponse { Error = RequestErrors.NotApplied() };
         }
@@ -335,7 +324,7 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
     /// <summary>A replica that has not reached the job's first marker may lack changes that the job's part of the
     /// journal does not have either.</summary>
     private async ValueTask<IGroupAnswer> ReadPageAsync(ItemPageRequest request, CancellationToken token)
-        => await IsFreshAsync(request.MarkerIndex, token)
+        => await IsFreshAsync(request, request.MarkerIndex, token)
             ? await ReadAsync(request.Table, request, ItemPageRead.Read)
             : new ItemPageResponse { Error = RequestErrors.NotApplied() };
 
@@ -393,13 +382,11 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
     /// while ago, or an intact follower that has applied what the leader had committed then, so that no restarted,
     /// paused or partitioned replica returns old data. A single voter qualifies once it has caught up.
     /// </summary>
-    /// <param name="minIndex">The minimum applied index for an eventually consistent read.</param>
-    private async ValueTask<RequestError?> AdmitAsync(
-        Target target, bool consistent, long minIndex, CancellationToken token)
+    private async ValueTask<RequestError?> AdmitAsync(IReplicaRead read, Target target, CancellationToken token)
     {
-        if (consistent)
+        if (read.Consistent)
         {
-            if (!await ConfirmAsync(token))
+            if (!await ConfirmAsync(Sequencer.Leadership, waitsForApply: !Shows(read, Log.QuorumIndex), token))
             {
                 return RequestErrors.NotApplied();
             }
@@ -410,7 +397,7 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
                 return RequestErrors.Refused(ApiErrors.NotOwner);
             }
         }
-        else if (!await IsFreshAsync(minIndex, token))
+        else if (!await IsFreshAsync(read, read.LeastIndex, token))
         {
             return RequestErrors.NotApplied();
         }
@@ -418,24 +405,48 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
         return State.IsDropped(target.Table) ? RequestErrors.Refused(ApiErrors.ResourceMissing()) : null;
     }
 
-    private async ValueTask<bool> IsFreshAsync(long minIndex, CancellationToken token)
+    /// <summary>Whether the read would return the same now as after a committed entry is applied.</summary>
+    private bool Shows(IReplicaRead read, long index) => State.AppliedIndex >= index
+        || !Log.MayAffect(new(index, index == read.LeastIndex ? read.LeastTerm : 0), read.IsAffectedBy);
+
+    /// <param name="leadership">Read it before the index, which may lack an earlier leader's writes.</param>
+    private async ValueTask<bool> ConfirmAsync(Leadership? leadership, bool waitsForApply, CancellationToken token)
+    {
+        try
+        {
+            return leadership is not null && await (waitsForApply
+                ? Log.ConfirmLeadershipAsync(leadership, token)
+                : Log.ConfirmTermAsync(leadership, token));
+        }
+        catch (OperationCanceledException) when (!token.IsCancellationRequested)
+        {
+            return false; // the log was closed while the barrier waited for entries to be applied
+        }
+    }
+
+    private async ValueTask<bool> IsFreshAsync(IReplicaRead read, long minIndex, CancellationToken token)
     {
         bool isFresh = IsAlone ? Sequencer.HasCaughtUp
             : !IsServing ? Log.IsFresh && !Condition.IsDamaged
-            : core.Time.GetTimestamp() < Volatile.Read(ref _leaderFreshUntil) || await RenewFreshnessAsync(token);
-        return isFresh && (State.AppliedIndex >= minIndex || await WaitForAsync(minIndex, s_followerWait, token));
+            : core.Time.GetTimestamp() < _confirmed.Until || await RenewFreshnessAsync(token);
+        minIndex = Math.Max(minIndex, _confirmed.Index);
+
+        // A replica that waits for its disk leaves the read to another at once.
+        return isFresh && (Shows(read, minIndex)
+            || (!Log.IsDelayedByDisk(minIndex) && await WaitForAsync(minIndex, s_followerWait, token)));
     }
 
     private async ValueTask<bool> RenewFreshnessAsync(CancellationToken token)
     {
         long until = core.Time.GetTimestamp()
             + (long)(core.Timing.Scale(Limits.FollowerLagMax).TotalSeconds * core.Time.TimestampFrequency);
-        if (!await ConfirmAsync(token))
+        (Leadership? leadership, long index) = (Sequencer.Leadership, Log.QuorumIndex);
+        if (!await ConfirmAsync(leadership, waitsForApply: false, token))
         {
             return false;
         }
 
-        Volatile.Write(ref _leaderFreshUntil, until);
+        _confirmed = new Confirmation(index, until);
         return true;
     }
 
@@ -454,4 +465,7 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
             return false;
         }
     }
+
+    /// <summary>Until a timestamp, this leader may serve eventually consistent reads that show an index.</summary>
+    private sealed record Confirmation(long Index, long Until);
 }

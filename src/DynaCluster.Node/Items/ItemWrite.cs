@@ -35,6 +35,8 @@ internal abstract class ItemWrite(WriteRequest request) : GroupWrite<WriteRespon
     public override int Bytes
         => OverheadBytes + request.Key.Length + request.Item.Length + request.Condition.Length + request.Update.Length;
 
+    public override bool RespondsEarly => true;
+
     public override int PrefetchedBytes => _replaced.Item.Value?.Length ?? 0;
 
     public override bool AddsChanges => true;

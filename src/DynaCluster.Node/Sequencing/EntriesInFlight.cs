@@ -10,7 +10,8 @@ internal readonly record struct AppliedEntry(long Index, long Term, ApplyVerdict
 
 /// <summary>
 /// The batches that are appended to the log and have no outcome yet, in log order. The log's apply task settles them,
-/// so responses wait for no other task; the sequencer collects the settled ones. Thread-safe.
+/// so responses wait for no other task; the sequencer collects the settled ones. If the followers commit a batch before
+/// this node has synced it, its clients' writes are acknowledged earlier still. Thread-safe.
 /// </summary>
 internal sealed class EntriesInFlight
 {
@@ -19,6 +20,37 @@ internal sealed class EntriesInFlight
     private readonly Queue<SequencedBatch> _settled = new();
     private readonly List<AppliedEntry> _appliedDuringAppend = [];
     private bool _appending;
+
+    /// <summary>The end of <see cref="_appended"/>: the batches that are not acknowledged early.</summary>
+    private readonly Queue<SequencedBatch> _undecided = new();
+
+    /// <summary>The last entry that was committed without this node's disk, and is certain to apply.</summary>
+    private LogPosition _replicated;
+    private LogPosition _acknowledged;
+
+    /// <summary>The number of batches that still wait for a quorum, or must be applied before they respond.</summary>
+    public int Undecided
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _undecided.Count;
+            }
+        }
+    }
+
+    /// <summary>The last entry that was acknowledged before it was applied.</summary>
+    public LogPosition Acknowledged
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _acknowledged;
+            }
+        }
+    }
 
     /// <summary>Called when there may be settled batches to collect; set before the log starts.</summary>
     public Action? Settled { get; set; }
@@ -46,6 +78,7 @@ internal sealed class EntriesInFlight
             if (batch is not null)
             {
                 _appended.Enqueue(batch);
+                _undecided.Enqueue(batch);
             }
 
             foreach (AppliedEntry entry in _appliedDuringAppend)
@@ -54,6 +87,7 @@ internal sealed class EntriesInFlight
             }
 
             _appliedDuringAppend.Clear();
+            AcknowledgeReplicated();
         }
     }
 
@@ -72,6 +106,21 @@ internal sealed class EntriesInFlight
                 {
                     Match(entry);
                 }
+            }
+        }
+
+        Settled?.Invoke();
+    }
+
+    /// <inheritdoc cref="ReplicatedState.NoteReplicated"/>
+    public void Replicated(LogPosition position)
+    {
+        lock (_gate)
+        {
+            if (_replicated.Index < position.Index)
+            {
+                _replicated = position;
+                AcknowledgeReplicated();
             }
         }
 
@@ -119,6 +168,18 @@ internal sealed class EntriesInFlight
         }
     }
 
+    /// <summary>It waits for the end of an append, before which the verdict of an earlier batch may be unmatched.
+    /// </summary>
+    private void AcknowledgeReplicated()
+    {
+        while (!_appending && _undecided.TryPeek(out SequencedBatch? batch)
+            && batch.Position.Term == _replicated.Term && batch.Position.Index <= _replicated.Index)
+        {
+            _acknowledged = batch.Position;
+            _undecided.Dequeue().Acknowledge();
+        }
+    }
+
     private void Match(AppliedEntry entry)
     {
         while (_appended.TryPeek(out SequencedBatch? first))
@@ -131,6 +192,7 @@ internal sealed class EntriesInFlight
             }
             else if (position.Index == entry.Index && position.Term == entry.Term)
             {
+                Invariant.That(entry.Verdict == ApplyVerdict.Accepted || !first.IsAcknowledged);
                 first.CommittedAt = entry.CommittedAt;
                 Settle(
                     _appended.Dequeue(),
@@ -150,6 +212,11 @@ internal sealed class EntriesInFlight
 
     private void Settle(SequencedBatch batch, WriteOutcome outcome)
     {
+        if (!batch.IsAcknowledged)
+        {
+            _undecided.Dequeue();
+        }
+
         batch.Settle(outcome);
         _settled.Enqueue(batch);
     }

@@ -19,6 +19,9 @@ internal sealed partial class GroupSequencer
     /// <summary>The bytes that one sequencer has appended and that are not applied yet.</summary>
     internal const int BytesInFlightMax = 8 * 1024 * 1024;
 
+    /// <summary>The same in entries, so that one group cannot fill the queue of the node's log.</summary>
+    internal const int UnappliedEntriesMax = 256;
+
     internal const int EntryOperationsMax = 512;
 
     /// <summary>This many queued bytes justify a new entry while another is in flight.</summary>
@@ -48,8 +51,8 @@ internal sealed partial class GroupSequencer
     /// <returns>False if there is nothing to do until the next signal.</returns>
     private bool Step(LeaderEpoch epoch)
     {
-        if (epoch.InFlight >= Timing.EntriesInFlightMax || epoch.InFlightBytes >= BytesInFlightMax
-            || ConfirmationsRunning() >= Timing.EntriesInFlightMax || WaitsForMoreWrites(epoch) || _pacer.IsPaused())
+        if (!CanAppend(epoch)
+            || ConfirmationsRunning() >= Timing.EntriesInFlightMax || WaitsForMoreWrites() || _pacer.IsPaused())
         {
             return false;
         }
@@ -76,9 +79,10 @@ internal sealed partial class GroupSequencer
     /// Whether to wait for more writes. While an entry is in flight, the next one waits until that entry settles or
     /// enough writes are queued, because replicating an entry costs the same for one write as for many.
     /// </summary>
-    private bool WaitsForMoreWrites(LeaderEpoch epoch)
+    private bool WaitsForMoreWrites()
     {
-        if (epoch.InFlight == 0 || !Open().IsEmpty || (Timing.GatherDurationMax is { } max && !IsGathering(max)))
+        if (_parts.InFlight.Undecided == 0 || !Open().IsEmpty
+            || (Timing.GatherDurationMax is { } max && !IsGathering(max)))
         {
             return false;
         }
@@ -101,6 +105,12 @@ internal sealed partial class GroupSequencer
         _gathering ??= _parts.Time.CreateTimer(_ => _signal.Set(), null, left, Timeout.InfiniteTimeSpan);
         return _gathering.Change(left, Timeout.InfiniteTimeSpan);
     }
+
+    /// <summary>Entries that are acknowledged, but wait for this node's disk, have wider bounds (hazard L14).
+    /// </summary>
+    private bool CanAppend(LeaderEpoch epoch)
+        => _parts.InFlight.Undecided < Timing.EntriesInFlightMax && epoch.InFlightBytes < BytesInFlightMax
+            && epoch.InFlight < UnappliedEntriesMax;
 
     private OpenEntry Open() => _open ?? throw new InvariantBrokenException("an epoch has an open entry");
 
@@ -342,7 +352,7 @@ internal sealed partial class GroupSequencer
             return true;
         }
 
-        bool canAppend = epoch.InFlight < Timing.EntriesInFlightMax && epoch.InFlightBytes < BytesInFlightMax;
+        bool canAppend = CanAppend(epoch);
         if (canAppend)
         {
             AppendOpen(epoch);
@@ -421,7 +431,7 @@ internal sealed partial class GroupSequencer
     }
 
     /// <summary>
-    /// Settles a batch that has no log entry. Its responses wait until everything that it may have read is applied, and
+    /// Settles a batch that has no log entry. Its responses wait until everything that it may have read is decided, and
     /// until leadership has been confirmed after the batch arrived.
     /// </summary>
     private async Task ConfirmAsync(SequencedBatch batch, LeaderEpoch epoch)
@@ -429,7 +439,7 @@ internal sealed partial class GroupSequencer
         WriteOutcome outcome = WriteOutcome.NotApplied;
         try
         {
-            bool confirmed = await IsConfirmedAsync(epoch)
+            bool confirmed = await IsConfirmedAsync(epoch, batch.Writes.TrueForAll(static one => one.RespondsEarly))
                 .WaitAsync(s_confirmationDuration, _parts.Time, epoch.Leadership.Lost);
             outcome = confirmed ? WriteOutcome.Applied : WriteOutcome.NotApplied;
         }
@@ -447,11 +457,13 @@ internal sealed partial class GroupSequencer
         }
     }
 
-    private async Task<bool> IsConfirmedAsync(LeaderEpoch epoch)
+    private async Task<bool> IsConfirmedAsync(LeaderEpoch epoch, bool respondsEarly)
     {
-        ValueTask<bool> confirming = _parts.Log.ConfirmLeadershipAsync(epoch.Leadership, epoch.Leadership.Lost);
+        ValueTask<bool> confirming = respondsEarly
+            ? _parts.Log.ConfirmTermAsync(epoch.Leadership, epoch.Leadership.Lost)
+            : _parts.Log.ConfirmLeadershipAsync(epoch.Leadership, epoch.Leadership.Lost);
         WriteOutcome lastOutcome = epoch.LastBatch is { } last
-            ? await last.Fate.WaitAsync(epoch.Leadership.Lost)
+            ? await (respondsEarly ? last.Decision : last.Fate).WaitAsync(epoch.Leadership.Lost)
             : WriteOutcome.Applied;
         return await confirming && lastOutcome == WriteOutcome.Applied;
     }

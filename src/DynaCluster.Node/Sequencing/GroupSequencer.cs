@@ -59,6 +59,12 @@ internal sealed partial class GroupSequencer : IAsyncDisposable
     /// <summary>The log index of the current epoch's barrier; 0 if this replica is not serving as leader.</summary>
     public long Epoch => _serving?.Index ?? 0;
 
+    /// <summary>A committed entry that includes every write which has completed.</summary>
+    public LogPosition Acknowledged
+        => (_parts.InFlight.Acknowledged, _parts.State.Meta) is var (early, meta) && early.Index > meta.AppliedIndex
+            ? early
+            : new LogPosition(meta.AppliedIndex, meta.AppliedTerm);
+
     public BusyTime Busy { get; } = new();
 
     public StateReads Reads => _parts.Reads;

@@ -14,6 +14,7 @@ internal sealed class GroupState(PartitionState state, EntriesInFlight inFlight,
 {
     private ApplyVerdict[] _verdicts = [];
     private AppliedEntry[] _entries = [];
+    private long _lastCertain;
 
     /// <summary>Creates the child of a split that is about to be accepted. It returns false if that must be retried.
     /// </summary>
@@ -76,6 +77,15 @@ internal sealed class GroupState(PartitionState state, EntriesInFlight inFlight,
         applied();
         inFlight.Applied(_entries.AsSpan(0, entries.Length));
     }
+
+    public override bool WillAccept(in LogEntry entry)
+    {
+        bool isCertain = entry.Kind == LogEntryKind.Application && state.WillAccept(entry.Payload.Span, _lastCertain);
+        _lastCertain = isCertain ? entry.Index : _lastCertain;
+        return isCertain;
+    }
+
+    public override void NoteReplicated(LogPosition position) => inFlight.Replicated(position);
 
     public override void Suspect() => Condition?.RequestVerification();
 

@@ -69,6 +69,10 @@ internal abstract class GroupWrite
 
     public virtual bool IsFromClient => false;
 
+    /// <summary>Whether the write may complete before it is applied here. Its caller must then not expect it in the
+    /// state, except through the read barrier.</summary>
+    public virtual bool RespondsEarly => false;
+
     /// <summary>
     /// Whether the group owns the written items, regardless of the request's range epoch (hazard E42).
     /// </summary>

@@ -16,6 +16,9 @@ internal sealed class SequencedBatch(LeaderEpoch? epoch)
     private readonly TaskCompletionSource<WriteOutcome> _outcome =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    private readonly TaskCompletionSource<WriteOutcome> _decision =
+        new(TaskCreationOptions.RunContinuationsAsynchronously);
+
     private bool _expired;
 
     public LeaderEpoch? Epoch { get; } = epoch;
@@ -30,6 +33,9 @@ internal sealed class SequencedBatch(LeaderEpoch? epoch)
 
     /// <summary>The entry's position in the log; default until it is appended.</summary>
     public LogPosition Position { get; set; }
+
+    /// <summary>Whether the batch was acknowledged before it was applied.</summary>
+    public bool IsAcknowledged { get; private set; }
 
     public int Bytes { get; set; }
 
@@ -54,6 +60,24 @@ internal sealed class SequencedBatch(LeaderEpoch? epoch)
     /// <summary>Completes with the outcome of the entry itself. The deadline never makes it Unknown.</summary>
     public Task<WriteOutcome> Fate => _outcome.Task.OnContext();
 
+    /// <summary>Like <see cref="Fate"/>, but it also completes when the batch is acknowledged early.</summary>
+    public Task<WriteOutcome> Decision => _decision.Task.OnContext();
+
+    /// <summary>Completes the writes that may respond early. The entry must be committed and certain to apply.
+    /// </summary>
+    public void Acknowledge()
+    {
+        (IsAcknowledged, CommittedAt) = (true, WriteStages.Now);
+        _decision.TrySetResult(WriteOutcome.Applied);
+        foreach (GroupWrite write in Writes)
+        {
+            if (write.RespondsEarly)
+            {
+                End(write, WriteOutcome.Applied);
+            }
+        }
+    }
+
     public void NoteChange(uint table, long bytes)
     {
         ChangeBytes ??= [];
@@ -64,6 +88,7 @@ internal sealed class SequencedBatch(LeaderEpoch? epoch)
     {
         if (_outcome.TrySetResult(outcome))
         {
+            _decision.TrySetResult(outcome);
             EndWrites(outcome);
         }
     }
@@ -82,8 +107,16 @@ internal sealed class SequencedBatch(LeaderEpoch? epoch)
     {
         foreach (GroupWrite write in Writes)
         {
-            write.Stages?.Note(AppendedAt, CommittedAt);
-            write.End(outcome);
+            if (!(IsAcknowledged && write.RespondsEarly))
+            {
+                End(write, outcome);
+            }
         }
+    }
+
+    private void End(GroupWrite write, WriteOutcome outcome)
+    {
+        write.Stages?.Note(AppendedAt, CommittedAt);
+        write.End(outcome);
     }
 }

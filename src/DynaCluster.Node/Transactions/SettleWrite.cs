@@ -29,6 +29,8 @@ internal sealed class SettleWrite(SettleRequest request, TableVersion[] tables) 
 
     public override int Bytes => sizeof(ulong);
 
+    public override bool RespondsEarly => true;
+
     /// <returns>A response without an error only when no item of the transaction is left in this group.</returns>
     public static async Task<SettleResponse> SubmitAsync(GroupCore core, SettleRequest request)
     {

@@ -29,6 +29,8 @@ internal sealed class TransactRead(TransactReadRequest request) : GroupWrite<Tra
 
     public override int Bytes { get; } = request.CalculateSize();
 
+    public override bool RespondsEarly => true;
+
     /// <summary>Ensures that the reported log position precedes all writes that this read does not see.</summary>
     public override bool BeginsEntry => true;
 

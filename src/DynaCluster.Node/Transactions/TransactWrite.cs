@@ -44,6 +44,8 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
 
     public override int Bytes { get; }
 
+    public override bool RespondsEarly => true;
+
     public override int PrefetchedBytes => _prefetchedBytes;
 
     public override bool AddsChanges => true;

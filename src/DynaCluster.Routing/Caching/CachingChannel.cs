@@ -66,7 +66,7 @@ IAsyncDisposable
             return false;
         }
 
-        request.LeastIndex = 0;
+        request.LeastIndex = request.LeastTerm = 0;
         byte[] key = request.ToByteArray();
         ulong hash = XxHash3.HashToUInt64(key, settings.Seed);
         return ShardOf(hash).Holds(hash, key, need);
@@ -130,7 +130,7 @@ IAsyncDisposable
         }
 
         // The key is the whole request without its least index, which a retry may already have.
-        request.LeastIndex = 0;
+        request.LeastIndex = request.LeastTerm = 0;
         int length = request.CalculateSize();
         byte[]? rented = length > StackKeyBytes ? ArrayPool<byte>.Shared.Rent(length) : null;
         Span<byte> key = (rented is null ? stackalloc byte[StackKeyBytes] : rented)[..length];

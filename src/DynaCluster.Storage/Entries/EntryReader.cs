@@ -73,6 +73,10 @@ public ref struct EntryReader
     public static bool IsSplit(in LogEntry entry)
         => entry is { Kind: LogEntryKind.Application, Payload.Span: [(byte)EntryKind.Split, ..] };
 
+    /// <summary>Whether the entry has effects, in a form that this version can read.</summary>
+    public static bool IsEffects(ReadOnlySpan<byte> payload) => payload[EntryFormat.KindAt] == (byte)EntryKind.Effects
+        && payload[EntryFormat.MinimumReaderAt] <= EntryFormat.Reader;
+
     public MutationKind Mutation { get; private set; }
 
     public ColumnFamily Family { get; private set; }

@@ -44,6 +44,22 @@ public sealed partial class PartitionState
         }
     }
 
+    /// <summary>Whether an entry of effects is certain to be accepted, provided that all unapplied entries before it
+    /// are such entries too (hazard L13). Thread-safe.</summary>
+    /// <param name="lastEffect">The last of those entries, or an applied one.</param>
+    public bool WillAccept(ReadOnlySpan<byte> payload, long lastEffect)
+    {
+        if (!EntryReader.IsEffects(payload))
+        {
+            return false;
+        }
+
+        EntryReader reader = new(payload);
+        GroupMeta meta = _meta;
+        meta = meta with { LastEffectIndex = Math.Max(lastEffect, meta.LastEffectIndex) };
+        return CheckEntry(ref reader, meta, _tables) == ApplyVerdict.Accepted;
+    }
+
     /// <summary>The stored form of <see cref="Membership"/>.</summary>
     public static byte[] EncodeMembership(long index, ReadOnlySpan<byte> payload)
     {

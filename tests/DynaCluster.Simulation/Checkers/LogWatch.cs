@@ -122,6 +122,17 @@ public sealed class LogWatch(Action<string> found)
         }
     }
 
+    /// <summary>A leader may acknowledge an entry that its own disk lacks, so every later leader needs it.</summary>
+    public void Replicated(ReplicaIdentity replica, LogPosition position)
+    {
+        (LogPosition, Entry) committed = (position, _placed[(replica.Group, position)]);
+        if (!_committed.TryAdd((replica.Group, position.Index), committed)
+            && _committed[(replica.Group, position.Index)] != committed)
+        {
+            found($"group {replica.Group}, replica {replica.Replica}: {position} is acknowledged, but was replaced");
+        }
+    }
+
     /// <summary>A state as it is after an index.</summary>
     public void Stands(ReplicaIdentity replica, long index, ulong digest)
     {

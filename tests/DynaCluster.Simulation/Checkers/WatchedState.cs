@@ -62,6 +62,14 @@ public sealed class WatchedState(LogWatch watch, ReplicaIdentity replica, Replic
         }
     }
 
+    public override bool WillAccept(in LogEntry entry) => state.WillAccept(entry);
+
+    public override void NoteReplicated(LogPosition position)
+    {
+        watch.Replicated(replica, position);
+        state.NoteReplicated(position);
+    }
+
     public override void Suspect() => state.Suspect();
 
     public override long TermFloor => state.TermFloor;

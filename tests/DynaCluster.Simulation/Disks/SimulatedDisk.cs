@@ -66,6 +66,15 @@ public sealed class SimulatedDisk(SimulatedWorld world)
         return engine;
     }
 
+    /// <summary>Keeps all that the stores have written, as if they had flushed just before the crash.</summary>
+    public void FlushStates()
+    {
+        foreach ((uint, string) key in _engines.Keys.ToArray())
+        {
+            _engines[key] = _engines[key].Copy();
+        }
+    }
+
     public bool HasState(uint group) => _engines.Keys.Any(key => key.Group == group);
 
     public void DeleteState(uint group)

@@ -80,6 +80,8 @@ public sealed partial class SimulatedLog : IReplicatedLog, IElectionEngine
 
     public uint Group => _identity.Group;
 
+    public long QuorumIndex => _log?.QuorumIndex ?? 0;
+
     public long CommitIndex => _log?.CommitIndex ?? 0;
 
     public long AppliedIndex => Log.AppliedIndex;
@@ -150,7 +152,18 @@ public sealed partial class SimulatedLog : IReplicatedLog, IElectionEngine
 
     public async ValueTask<bool> ConfirmLeadershipAsync(Leadership leadership, CancellationToken token)
     {
-        long readIndex = Log.CommitIndex;
+        long readIndex = Log.QuorumIndex;
+        return await ConfirmTermAsync(leadership, token)
+            && await Log.TryWaitForAppliedAsync(readIndex, leadership.Lost, token) && Holds(leadership);
+    }
+
+    public bool IsDelayedByDisk(long index) => Log.IsDelayedByDisk(index);
+
+    public bool MayAffect(LogPosition committed, Func<ReadOnlyMemory<byte>, bool> affects)
+        => Log.MayAffect(committed, affects);
+
+    public async ValueTask<bool> ConfirmTermAsync(Leadership leadership, CancellationToken token)
+    {
         if (!Holds(leadership))
         {
             return false;
@@ -166,7 +179,6 @@ public sealed partial class SimulatedLog : IReplicatedLog, IElectionEngine
             return false;
         }
 
-        await Log.WaitForAppliedAsync(readIndex, token);
         return Holds(leadership);
     }
 

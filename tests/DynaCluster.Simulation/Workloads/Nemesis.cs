@@ -52,6 +52,7 @@ public sealed class Nemesis
             Favour(3, _ => Transfer());
             Favour(2, LoseDisk);
             Favour(2, CornerAsync);
+            Favour(2, CutPowerBehindQuorumAsync);
         }
     }
 
@@ -141,6 +142,18 @@ public sealed class Nemesis
         {
             node.Disk.SyncDelay = TimeSpan.Zero;
         }
+    }
+
+    /// <summary>The node's leaders acknowledge what only their followers have, and its stores flush by themselves
+    /// (hazard L13).</summary>
+    private async Task CutPowerBehindQuorumAsync(SimulatedNode node)
+    {
+        _world.Trace.Add($"the log of node {node.Number} stalls until the power is cut");
+        node.Disk.SyncDelay = TimeSpan.FromMilliseconds(ElectionMilliseconds);
+        await PauseAsync(ElectionMilliseconds);
+        node.Kill();
+        node.Disk.FlushStates();
+        node.Disk.SyncDelay = TimeSpan.Zero;
     }
 
     private void Transfer()

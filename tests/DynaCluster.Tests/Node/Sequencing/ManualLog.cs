@@ -11,6 +11,7 @@ internal sealed class ManualLog : IReplicatedLog
     private TaskCompletionSource<Leadership> _gain = new();
     private CancellationTokenSource _holding = new();
     private Leadership? _leadership;
+    private int _certain;
     private long _lastOfLeadership;
 
     public ReplicatedState? State { get; set; }
@@ -20,6 +21,8 @@ internal sealed class ManualLog : IReplicatedLog
     public long Term { get; private set; }
 
     public long CommitIndex { get; private set; }
+
+    public long QuorumIndex { get => Math.Max(field, CommitIndex); private set; }
 
     public long LastIndex { get; set; }
 
@@ -81,7 +84,15 @@ internal sealed class ManualLog : IReplicatedLog
         return new LogPosition(entry.Index, entry.Term);
     }
 
+    /// <summary>It fails instead of waiting for entries that only the followers have.</summary>
     public async ValueTask<bool> ConfirmLeadershipAsync(Leadership leadership, CancellationToken token)
+        => await ConfirmTermAsync(leadership, token) && QuorumIndex == CommitIndex;
+
+    public bool MayAffect(LogPosition committed, Func<ReadOnlyMemory<byte>, bool> affects)
+        => committed.Index > QuorumIndex
+            || _entries[(int)CommitIndex..(int)committed.Index].Exists(entry => affects(entry.Payload));
+
+    public async ValueTask<bool> ConfirmTermAsync(Leadership leadership, CancellationToken token)
     {
         ConfirmationCount++;
         if (Confirms is null)
@@ -154,6 +165,16 @@ internal sealed class ManualLog : IReplicatedLog
             LogEntry entry = _entries[(int)CommitIndex];
             CommitIndex++;
             State?.Apply([entry]);
+        }
+    }
+
+    /// <summary>The followers commit all entries, which the leader's own disk lacks.</summary>
+    public void Replicate()
+    {
+        (QuorumIndex, _certain) = (_entries.Count, Math.Max(_certain, (int)CommitIndex));
+        while (_certain < _entries.Count && State!.WillAccept(_entries[_certain]))
+        {
+            State.NoteReplicated(new LogPosition(++_certain, Term));
         }
     }
 

@@ -1,0 +1,47 @@
+using DynaCluster.Consensus;
+
+namespace DynaCluster.Tests.Consensus.Logs;
+
+public sealed class UnappliedEntriesTests
+{
+    private static readonly Membership s_voters = new(GroupLogBed.Replica, 8, 9);
+
+    [Fact]
+    public async Task HazardL13_Two_followers_commit_an_entry_that_the_leader_applies_only_after_its_own_sync()
+    {
+        await using GroupLogBed bed = await GroupLogBed.OpenAsync(founding: s_voters);
+        long term = await bed.LeadAsync();
+        bed.Log.TryAppend(term, after: 0, [1]);
+        bed.Log.Acknowledged(8, term, durable: 1, applied: 0);
+        Assert.Equal(0, bed.Log.QuorumIndex);
+        bed.Log.Acknowledged(9, term, durable: 1, applied: 0);
+        Assert.Equal((1, 1, 0), (bed.Log.QuorumIndex, bed.Log.CommittedFor(8).Committed.Index, bed.Log.CommitIndex));
+        await bed.Node.CommitOnceAsync();
+        await bed.AppliedAsync(1);
+    }
+
+    [Fact]
+    public async Task HazardL14_A_read_that_waits_for_a_hung_disk_ends_with_the_leadership()
+    {
+        await using GroupLogBed bed = await GroupLogBed.OpenAsync(founding: s_voters);
+        using CancellationTokenSource lost = new();
+        ValueTask<bool> waiting = bed.Log.TryWaitForAppliedAsync(1, lost.Token, TestContext.Current.CancellationToken);
+        await lost.CancelAsync();
+        Assert.False(await waiting);
+    }
+
+    [Theory]
+    [InlineData(2, 1, false, false)]
+    [InlineData(2, 1, true, true)]
+    [InlineData(2, 2, false, true)]
+    [InlineData(2, 0, false, true)]
+    [InlineData(4, 1, false, true)]
+    public async Task A_follower_passes_over_entries_only_if_they_are_the_committed_ones(
+        long index, long term, bool changesKey, bool waits)
+    {
+        await using GroupLogBed bed = await GroupLogBed.OpenAsync(founding: s_voters);
+        await bed.FollowAsync(1);
+        await bed.ReceiveAsync(1, default, GroupLogBed.Entries(1, first: 1, count: 3));
+        Assert.Equal(waits, bed.Log.MayAffect(new LogPosition(index, term), _ => changesKey));
+    }
+}
