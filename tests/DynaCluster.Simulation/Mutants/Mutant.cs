@@ -56,7 +56,7 @@ public sealed record Mutant(Checker Checker, Func<NodeForms, NodeForms> Apply)
             ["split-deletes-first"] = new(Checker.Splits, SplitMutants.DeletesFirst),
             ["split-evaluates-after-cut"] = new(Checker.Counter, SplitMutants.EvaluatesAfterCut),
             ["split-moves-parent-early"] = new(Checker.Splits, SplitMutants.MovesParentEarly),
-            ["split-reroutes-by-first-key"] = new(Checker.Appends, SplitMutants.ReroutesByFirstKey),
+            ["split-reroutes-by-first-key"] = new(Checker.Transfers, SplitMutants.ReroutesByFirstKey),
             ["split-retires-unknown"] = new(Checker.Splits, SplitMutants.RetiresUnknown),
             ["split-scans-with-newest-epoch"] = new(Checker.Rows, SplitMutants.ScansWithNewestEpoch),
             ["split-ships-early"] = new(Checker.Indexes, SplitMutants.ShipsEarly),
