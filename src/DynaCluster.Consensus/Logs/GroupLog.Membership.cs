@@ -96,6 +96,13 @@ public sealed partial class GroupLog
         }
     }
 
+    /// <summary>
+    /// Finds the last entry before this replica got a second voter, or 0. Its own disk was a quorum until then. A
+    /// cluster's first node must apply those entries without an election, because they have the others' addresses.
+    /// </summary>
+    private long FindEndAsSingleVoter() => Read(() => _memberships.Select(static one => one.Index - 1)
+        .LastOrDefault(index => MembersAt(index).IsAlone(Identity.Replica)));
+
     private void TrackMembership(long index, LogEntryKind kind, ReadOnlySpan<byte> payload)
     {
         if (kind == LogEntryKind.Configuration)

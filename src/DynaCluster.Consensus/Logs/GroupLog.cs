@@ -108,6 +108,7 @@ public sealed partial class GroupLog : IAsyncDisposable
         }
 
         log._applying = log.ApplyCommittedAsync();
+        log.RaiseCommit(log.FindEndAsSingleVoter());
         return log;
     }
 

@@ -30,6 +30,20 @@ public sealed class UnappliedEntriesTests
         Assert.False(await waiting);
     }
 
+    [Fact]
+    public async Task A_former_single_voter_applies_its_entries_from_that_time_without_an_election()
+    {
+        await using GroupLogBed bed = await GroupLogBed.OpenAsync(founding: new Membership(GroupLogBed.Replica));
+        long term = await bed.LeadAsync();
+        long last = await bed.AppendAsync(term, count: 3, bytes: 10);
+        await bed.AppliedAsync(last);
+        Assert.Equal(default, bed.Log.TryAppendMembership(term, bed.Log.Members.With(8)).Refusal);
+        await bed.AppendAsync(term, count: 1, bytes: 10, after: last);
+        await using GroupLogBed restarted = await GroupLogBed.OpenAsync(bed.Store);
+        Assert.Equal(last, restarted.Log.CommitIndex);
+        await restarted.AppliedAsync(last);
+    }
+
     [Theory]
     [InlineData(2, 1, false, false)]
     [InlineData(2, 1, true, true)]
