@@ -100,7 +100,7 @@ public sealed class Replicator : IAsyncDisposable
         _log.FollowerLags -= Probe;
         _log.MembersChanged -= _work.Set;
         _log.QuorumAdvanced -= ScheduleNotices;
-        _work.Scheduler = null; // whoever awaits the end must not continue on the loop
+        _work.Scheduler = null; // the caller of DisposeAsync must not continue on the loop
         _stopping.Cancel();
         _work.Set();
     }
