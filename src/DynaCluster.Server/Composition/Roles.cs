@@ -79,7 +79,7 @@ public static class Roles
                 options is { ProtectsNewTables: true, HoldsLevel: false } ? Protocol.DefaultProtection.Standard : null,
             Version = ServerVersion.Text,
             HoldsLevel = options.HoldsLevel,
-            MapsOnFirstCall = (options.IsEphemeral || options.Local is not null) && options.Join.Count == 0,
+            MapsOnFirstCall = (options.DefersGrpc || options.Local is not null) && options.Join.Count == 0,
             GrpcAddress = NodeAddresses.Format(options.GrpcHost, grpcPort),
             HttpAddress = options.Port == 0 || !options.IsRouter
                 ? ""

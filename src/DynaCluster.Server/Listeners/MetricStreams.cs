@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using DynaCluster.Model;
 using DynaCluster.Telemetry.Metrics;
 using OpenTelemetry.Metrics;
 
@@ -13,15 +14,27 @@ public static class MetricStreams
     /// <summary>The runtime labels its metrics by heap generation or CPU mode, and only exceptions by type.</summary>
     private const int RuntimeSeriesMax = 16;
 
-    private static readonly HashSet<string> s_unlabelled =
-        [.. MetricList.All.Where(static metric => metric.Labels.Count == 0).Select(static metric => metric.Name)];
+    /// <summary>For labels whose values the code lists.</summary>
+    private const int ListedSeriesMax = 64;
+
+    /// <summary>Groups never merge, so a process sees at most the catalog's and the largest number of others.</summary>
+    private const int GroupSeriesMax = Limits.DataGroupsMax + 1;
+
+    private static readonly Dictionary<string, int?> s_limits =
+        MetricList.All.ToDictionary(static metric => metric.Name, static metric => metric.Labels switch
+        {
+            [] => 1,
+            ["group"] => GroupSeriesMax,
+            ["kind"] or ["kind", "result"] or ["result"] or ["source"] or ["state"] or ["version"] => ListedSeriesMax,
+            _ => default(int?),
+        });
 
     public static MeterProviderBuilder AddServerMetrics(this MeterProviderBuilder metrics)
         => metrics.AddMeter([.. MetricList.Meters]).AddView(LimitOf);
 
     /// <returns>Null for OpenTelemetry's default limit.</returns>
     public static MetricStreamConfiguration? LimitOf(Instrument instrument)
-        => s_unlabelled.Contains(instrument.Name) ? new() { CardinalityLimit = 1 }
+        => s_limits.GetValueOrDefault(instrument.Name) is { } limit ? new() { CardinalityLimit = limit }
             : instrument is { Meter.Name: "System.Runtime", Name: not "dotnet.exceptions" }
                 ? new() { CardinalityLimit = RuntimeSeriesMax }
             : null;

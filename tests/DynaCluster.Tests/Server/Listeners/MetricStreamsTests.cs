@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using DynaCluster.Model;
 using DynaCluster.Server.Listeners;
 using DynaCluster.Telemetry.Metrics;
 using OpenTelemetry;
@@ -51,6 +52,24 @@ public sealed class MetricStreamsTests : IDisposable
 
         _provider.ForceFlush();
         Assert.Equal(Enumerable.Repeat(1L, 2000), _exporter.Sums);
+    }
+
+    [Fact]
+    public void A_metric_of_groups_keeps_all_of_them_apart_in_little_memory()
+    {
+        _meter.Counter<long>(MetricList.ChecksRead); // the first instrument also initializes the library
+
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        Counter<long> counter = _meter.Counter<long>(MetricList.Throttled);
+        long allocated = GC.GetAllocatedBytesForCurrentThread() - before;
+        for (uint group = 0; group <= Limits.DataGroupsMax; group++)
+        {
+            counter.Add(1, new KeyValuePair<string, object?>("group", group));
+        }
+
+        _provider.ForceFlush();
+        Assert.InRange(allocated, 1, 30_000);
+        Assert.Equal(Enumerable.Repeat(1L, Limits.DataGroupsMax + 1), _exporter.Sums);
     }
 
     [Theory]
