@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 
 namespace DynaCluster.Model.Items;
 
@@ -64,6 +65,7 @@ public readonly ref struct MapView
 
         public readonly MapEntry Current => _current;
 
+        [MethodImpl(MethodImplOptions.AggressiveInlining)] // the entry then stays in registers
         public bool MoveNext()
         {
             if (_left == 0)

@@ -1,4 +1,6 @@
+using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
+using System.Runtime.CompilerServices;
 using DynaCluster.Consensus.Links;
 using DynaCluster.Model;
 using DynaCluster.Telemetry.Metrics;
@@ -16,7 +18,7 @@ public sealed class NodeMetrics : IDisposable
     private readonly Histogram<double> _batchOperations;
     private readonly Histogram<double> _entryBytes;
     private readonly Counter<long> _throttled;
-    private readonly Counter<long> _requests;
+    private readonly ConcurrentDictionary<string, StrongBox<long>> _requests = [];
     private readonly Counter<long> _expired;
     private readonly MetricNames<string> _tables = new(Others);
     private readonly MetricNames<(string Table, string Index)> _indexes = new((Others, Others));
@@ -36,7 +38,8 @@ public sealed class NodeMetrics : IDisposable
         _batchOperations = _meter.Histogram(MetricList.EntryOperations);
         _entryBytes = _meter.Histogram(MetricList.EntrySize);
         _throttled = _meter.Counter<long>(MetricList.Throttled);
-        _requests = _meter.Counter<long>(MetricList.GroupRequests);
+        _meter.Observe(MetricList.GroupRequests, () => _requests
+            .Select(static kind => Instruments.Of(Interlocked.Read(ref kind.Value.Value), kind.Key)));
         _expired = _meter.Counter<long>(MetricList.Expired);
         _stampsAhead = _meter.Counter<long>(MetricList.StampsAhead);
         _paused = _meter.Counter<double>(MetricList.WritesPaused);
@@ -126,13 +129,7 @@ public sealed class NodeMetrics : IDisposable
     public void WritesPaused(uint group, TimeSpan pause) => _paused.Add(pause.TotalSeconds, Tag(group));
 
     /// <param name="kind">The request's name, such as write, get, range, statistics or catalog.</param>
-    public void Requested(string kind)
-    {
-        if (_requests.Enabled)
-        {
-            _requests.Add(1, new KeyValuePair<string, object?>("kind", kind));
-        }
-    }
+    public void Requested(string kind) => Interlocked.Increment(ref _requests.GetOrAdd(kind, static _ => new()).Value);
 
     public void Dispose() => _meter.Dispose();
 

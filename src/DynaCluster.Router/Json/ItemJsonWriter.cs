@@ -32,7 +32,16 @@ public static class ItemJsonWriter
             Separate(ref first, ref output);
             output.String(entry.Name);
             output.Byte((byte)':');
-            WriteValue(entry.Value, ref output);
+            if (entry.Value is { Type: AttributeType.String } text) // the most common type needs no call
+            {
+                output.Raw("{\"S\":"u8);
+                output.String(text.Bytes);
+                output.Byte((byte)'}');
+            }
+            else
+            {
+                WriteValue(entry.Value, ref output);
+            }
         }
 
         output.Byte((byte)'}');

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Buffers.Text;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics;
 
 namespace DynaCluster.Router.Json;
@@ -102,9 +103,11 @@ internal ref struct JsonOutput(IBufferWriter<byte> target)
 
     /// <summary>Checks and copies in one pass, because two calls cost more than the usual short text.</summary>
     /// <returns>False if a byte must be escaped.</returns>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static bool TryCopyUnescaped(ReadOnlySpan<byte> text, Span<byte> target)
     {
         int width = Vector128<byte>.Count, last = text.Length - width;
+        target = target[..text.Length];
         if (last < 0)
         {
             for (int at = 0; at < text.Length; at++)
@@ -118,21 +121,27 @@ internal ref struct JsonOutput(IBufferWriter<byte> target)
             return true;
         }
 
-        for (int at = 0; at < text.Length; at += width)
+        // No block begins after the last one, which overlaps the one before it. So none needs a check of its bounds.
+        ref byte from = ref MemoryMarshal.GetReference(text);
+        ref byte to = ref MemoryMarshal.GetReference(target);
+        Vector128<byte> escaped = CopyBlock(ref from, ref to, last);
+        for (int at = 0; at < last; at += width)
         {
-            int start = Math.Min(at, last); // the last block overlaps the one before it
-            Vector128<byte> block = Vector128.Create(text[start..]);
-            if ((Vector128.LessThan(block, Vector128.Create((byte)' '))
-                | Vector128.Equals(block, Vector128.Create((byte)'"'))
-                | Vector128.Equals(block, Vector128.Create((byte)'\\'))) != Vector128<byte>.Zero)
-            {
-                return false;
-            }
-
-            block.CopyTo(target[start..]);
+            escaped |= CopyBlock(ref from, ref to, at);
         }
 
-        return true;
+        return escaped == Vector128<byte>.Zero;
+    }
+
+    /// <returns>The bytes that must be escaped.</returns>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector128<byte> CopyBlock(ref byte from, ref byte to, int at)
+    {
+        Vector128<byte> block = Vector128.LoadUnsafe(ref Unsafe.Add(ref from, at));
+        block.StoreUnsafe(ref Unsafe.Add(ref to, at));
+        return Vector128.LessThan(block, Vector128.Create((byte)' '))
+            | Vector128.Equals(block, Vector128.Create((byte)'"'))
+            | Vector128.Equals(block, Vector128.Create((byte)'\\'));
     }
 
     private void RawInParts(scoped ReadOnlySpan<byte> text)

@@ -204,7 +204,7 @@ public static class MetricList
         Gauge, "dynacluster.group.applied", "{entry}",
         "Index of the last log entry that this node has applied.", "group"));
 
-    public static MetricDefinition GroupRequests { get; } = Add(new(
+    public static MetricDefinition GroupRequests { get; } = AddObserved(new(
         Counter, "dynacluster.partition.requests", "{request}",
         "Requests that reached partition groups, by kind: write, get, range and others.", "kind"));
 

@@ -67,7 +67,7 @@ internal sealed class PlainConnection : PlainRequest, IDisposable
         Receive(_connection.TakeBuffered());
         try
         {
-            while (!_closes && (!Unread.IsEmpty || await AwaitRequestAsync()))
+            while (!_closes && (!Unread.IsEmpty || EndIdle(await BeginIdleAsync())))
             {
                 _head.Reset();
                 HeadState state = _head.Parse(Unread);
@@ -204,9 +204,7 @@ internal sealed class PlainConnection : PlainRequest, IDisposable
         await running;
     }
 
-    /// <returns>False if the client has ended its input.</returns>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private async ValueTask<bool> AwaitRequestAsync()
+    private ValueTask<int> BeginIdleAsync()
     {
         _unread = default;
         if (_input.Length > InputBytes)
@@ -214,9 +212,15 @@ internal sealed class PlainConnection : PlainRequest, IDisposable
             MoveInput(InputBytes);
         }
 
-        _unread.End = await _connection.Stream.ReadAsync(_input, _timeouts.BeginIdle(Limits.HttpIdleDuration));
+        return _connection.Stream.ReadAsync(_input, _timeouts.BeginIdle(Limits.HttpIdleDuration));
+    }
+
+    /// <returns>False if the client has ended its input.</returns>
+    private bool EndIdle(int received)
+    {
+        _unread.End = received;
         _timeouts.End();
-        return _unread.End > 0;
+        return received > 0;
     }
 
     /// <returns><see cref="HeadState.Incomplete"/> if the time for the head has passed.</returns>

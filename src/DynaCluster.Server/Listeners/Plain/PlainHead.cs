@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Globalization;
+using System.Runtime.InteropServices;
 using System.Text;
 using DynaCluster.Model;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Internal.Http;
@@ -44,6 +45,9 @@ public sealed class PlainHead
 
     private char[] _text = [];
     private int _textLength;
+
+    /// <summary>Has the <see cref="BitOf"/> of each header's name. Most searches are for an absent header.</summary>
+    private ulong _nameBits;
     private bool _isOther;
 
     /// <summary>The bytes that have been parsed; for a plain head, its length.</summary>
@@ -61,7 +65,7 @@ public sealed class PlainHead
     public void Reset()
     {
         _headers.Clear();
-        (Length, _textLength, _isOther) = (0, 0, false);
+        (Length, _textLength, _nameBits, _isOther) = (0, 0, 0, false);
         _text = _text.Length > KeptCharactersMax ? [] : _text;
     }
 
@@ -96,7 +100,12 @@ public sealed class PlainHead
     /// <returns>Null if there is no such header. The value is valid until the next <see cref="Reset"/>.</returns>
     public Memory<char>? Find(ReadOnlySpan<char> name)
     {
-        foreach ((int start, int nameLength, int valueLength) in _headers)
+        if ((_nameBits & BitOf(name)) == 0)
+        {
+            return null;
+        }
+
+        foreach ((int start, int nameLength, int valueLength) in CollectionsMarshal.AsSpan(_headers))
         {
             if (nameLength == name.Length && Ascii.EqualsIgnoreCase(_text.AsSpan(start, nameLength), name))
             {
@@ -117,6 +126,10 @@ public sealed class PlainHead
                 : portAt > 0 && !host[..portAt].ContainsAnyExcept(s_hostCharacters))
             && !host.Contains("xn--", StringComparison.OrdinalIgnoreCase);
     }
+
+    /// <summary>The low five bits of a letter do not depend on its case.</summary>
+    private static ulong BitOf(ReadOnlySpan<char> name)
+        => name.IsEmpty ? 1 : 1UL << (((3 * name.Length) + (name[^1] & 0x1F)) & 0x3F);
 
     private static bool IsNumber(ReadOnlySpan<char> text) => !text.IsEmpty && !text.ContainsAnyExceptInRange('0', '9');
 
@@ -139,6 +152,7 @@ public sealed class PlainHead
         Ascii.ToUtf16(name, added, out _);
         Ascii.ToUtf16(value, added[name.Length..], out _);
         _isOther = Find(added[..name.Length]) is not null; // it is repeated
+        _nameBits |= BitOf(added[..name.Length]);
         _headers.Add((_textLength, name.Length, value.Length));
         _textLength = end;
     }
