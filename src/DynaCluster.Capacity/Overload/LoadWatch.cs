@@ -142,6 +142,11 @@ internal sealed partial class LoadWatch(TableMeters meters, ReadScheduler largeR
             least = hasRun && delay < least ? delay : least;
             most = delay > most ? delay : most;
             waiting = Math.Min(waiting, largeReads.Waiting);
+            if (!_wasMeasuring && least <= LoadShedder.Calm && waiting == 0)
+            {
+                _stop.Wait(s_sample - s_tick); // both are minimums, so further probes could find no strain
+                break;
+            }
         }
         while (context.Time.GetElapsedTime(begun) < s_sample && !_stop.IsSet);
 
