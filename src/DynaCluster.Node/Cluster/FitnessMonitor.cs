@@ -2,6 +2,7 @@ using DynaCluster.Consensus;
 using DynaCluster.Consensus.Elections;
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
+using DynaCluster.Model.Time;
 using DynaCluster.Node.Control;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Node.Telemetry;
@@ -136,7 +137,7 @@ internal sealed class FitnessMonitor(MemberContext member, Func<CancellationToke
 
         _hasRunAlone |= !SharesReplicas && member.Replicas.HasFreshReplica;
         bool isStarting = !member.Clock.HasReading && !_hasRunAlone;
-        await Task.Delay(isStarting ? Limits.MaintenancePause : Limits.FitnessLookPause, Time, Stopping);
+        await Time.PauseAsync(isStarting ? Limits.MaintenancePause : Limits.FitnessLookPause, Stopping);
     }
 
     /// <summary>Polls the other nodes once. If one is unreachable, this takes as long as the request timeout.</summary>

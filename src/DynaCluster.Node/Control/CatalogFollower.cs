@@ -1,4 +1,5 @@
 using DynaCluster.Model.Flows;
+using DynaCluster.Model.Time;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
@@ -55,7 +56,7 @@ internal sealed class CatalogFollower(MemberContext member, Func<bool> hasOwn) :
             }
         }
 
-        await Task.Delay(s_catalogWatchPause, member.Time, Stopping);
+        await member.Time.PauseAsync(s_catalogWatchPause, Stopping);
     }
 
     private async Task WatchAsync(string address)

@@ -1,5 +1,6 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
+using DynaCluster.Model.Time;
 using DynaCluster.Placement.Catalog;
 
 namespace DynaCluster.Node.Control;
@@ -21,6 +22,6 @@ internal sealed class PlacementFollower(
             await replicas.FollowAsync(now, Stopping);
         }
 
-        await Task.WhenAny(replaced, Task.Delay(Limits.PlacementPause, time, Stopping).OnContext());
+        await Task.WhenAny(replaced, time.PauseAsync(Limits.PlacementPause, Stopping).OnContext());
     }
 }

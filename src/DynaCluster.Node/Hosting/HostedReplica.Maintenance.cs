@@ -1,6 +1,7 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Snapshots;
 using DynaCluster.Model;
+using DynaCluster.Model.Time;
 using DynaCluster.Node.Groups;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Protocol;
@@ -23,7 +24,7 @@ internal sealed partial class HostedReplica
         TimeSpan pause = await TryMaintainOnceAsync(Parts.Supply!);
         if (pause > TimeSpan.Zero)
         {
-            await Task.Delay(pause, Parts.Time, Stopping);
+            await Parts.Time.PauseAsync(pause, Stopping);
         }
     }
 

@@ -1,6 +1,7 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
+using DynaCluster.Model.Time;
 using DynaCluster.Node.Groups;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Node.Telemetry;
@@ -31,7 +32,7 @@ internal sealed class ReplicaChecker(ReplicaComposer composer) : BackgroundTask(
 
     protected override async Task ActAsync()
     {
-        await Task.Delay(s_pause, Parts.Time, Stopping);
+        await Parts.Time.PauseAsync(s_pause, Stopping);
         foreach (GroupReplica replica in composer.Replicas.All)
         {
             ReplicaCondition condition = replica.Condition;

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using DynaCluster.Consensus;
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
+using DynaCluster.Model.Time;
 using DynaCluster.Node.Groups;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Telemetry;
@@ -27,7 +28,7 @@ internal sealed class VoterDriver(ReplicaTable replicas, VoterPlan plan, NodePar
     protected override async Task ActAsync()
     {
         await Task.WhenAll(replicas.All.Where(static replica => replica.IsServing).Select(DriveAsync));
-        await Task.Delay(VoterPause, parts.Time, Stopping);
+        await parts.Time.PauseAsync(VoterPause, Stopping);
     }
 
     /// <summary>

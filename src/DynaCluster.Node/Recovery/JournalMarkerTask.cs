@@ -33,7 +33,7 @@ internal sealed class JournalMarkerTask(GroupCore core, JournalTimes times) : Ba
         }
 
         DetectJump();
-        await Task.Delay(times.PollInterval, core.Time, Stopping);
+        await core.Time.PauseAsync(times.PollInterval, Stopping);
         JournalState? journal = await core.Reads.RunAsync(0, () => JournalRecords.StateOf(core.State));
         long bytes = core.Sequencer.RecordedBytes;
         bool isBusy = bytes != _markedBytes || all.Ended.Count > 0;

@@ -1,6 +1,7 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Model.Log;
+using DynaCluster.Model.Time;
 using DynaCluster.Node.Control;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Node.Telemetry;
@@ -88,7 +89,7 @@ internal sealed class RunGuard(MemberContext member, Func<IReadOnlyList<ReplicaS
 
     protected override async Task ActAsync()
     {
-        await Task.Delay(member.Members.Any() ? Limits.MaintenancePause : Limits.RunCountPause, member.Time, Stopping);
+        await member.Time.PauseAsync(member.Members.Any() ? Limits.MaintenancePause : Limits.RunCountPause, Stopping);
         if (member.Time.GetElapsedTime(_calledAt) >= Exchange.Pause || !_called.IsSupersetOf(FindAddresses()))
         {
             await InTurnAsync(() => CheckAsync(Stopping));

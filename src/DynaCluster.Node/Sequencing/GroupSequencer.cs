@@ -108,7 +108,7 @@ internal sealed partial class GroupSequencer : IAsyncDisposable
 
     public void Start()
     {
-        _timer = _parts.Time.CreateTimer(_ => OnTick(), null, s_tick, s_tick);
+        _timer = _parts.Time.CreateTimer(_ => OnTick(), null, _parts.Time.AlignPause(s_tick), s_tick);
         _signal.Scheduler = _parts.Log.Scheduler;
         _running = RunAsync();
     }

@@ -1,5 +1,6 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
+using DynaCluster.Model.Time;
 using DynaCluster.Model.Topology;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Protocol;
@@ -19,7 +20,7 @@ internal sealed class TransactionResolver(GroupCore core, IPartitionChannel clus
 {
     protected override async Task ActAsync()
     {
-        await Task.Delay(Limits.TransactionPatience / 4, core.Time, Stopping);
+        await core.Time.PauseAsync(Limits.TransactionPatience / 4, Stopping);
         if (core.Sequencer.Locks is not { } locks || map() is not { } known)
         {
             return;

@@ -1,6 +1,7 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Files;
 using DynaCluster.Model.Flows;
+using DynaCluster.Model.Time;
 using Microsoft.Win32.SafeHandles;
 
 namespace DynaCluster.Storage.Disks;
@@ -58,7 +59,7 @@ public sealed class DiskProbe(
 
     protected override async Task ActAsync()
     {
-        await Task.Delay(Limits.FitnessLookPause, time, Stopping);
+        await time.PauseAsync(Limits.FitnessLookPause, Stopping);
         if (!IsNeeded())
         {
             return;

@@ -1,5 +1,6 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Files;
+using DynaCluster.Model.Time;
 using DynaCluster.Storage.Disks;
 
 namespace DynaCluster.Storage.Partitions;
@@ -64,7 +65,7 @@ public sealed class Flusher : IAsyncDisposable
     public void Start()
     {
         Invariant.That(_timer is null);
-        _timer = _time.CreateTimer(_ => Wake(), null, _limits.Interval, _limits.Interval);
+        _timer = _time.CreateTimer(_ => Wake(), null, _time.AlignPause(_limits.Interval), _limits.Interval);
         _loop = RunAsync();
     }
 
