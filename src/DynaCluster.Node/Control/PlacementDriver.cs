@@ -1,5 +1,6 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
+using DynaCluster.Model.Time;
 using DynaCluster.Node.Groups;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
@@ -23,14 +24,19 @@ internal sealed class PlacementDriver(
 
     /// <summary>A larger cluster is polled less often, so the leader's work does not grow (hazard E33).</summary>
     private const int NodesPerPause = 10;
+    private const int CalmPauseFactor = 3;
 
     /// <summary>The poll interval of a single node, which only checks whether a group should split.</summary>
     private static readonly TimeSpan s_singleNodePause = TimeSpan.FromSeconds(2);
+
+    /// <summary>After this long without work or trouble, the nodes are polled less often.</summary>
+    private static readonly TimeSpan s_calmDelay = TimeSpan.FromSeconds(5);
 
     private readonly Dictionary<uint, long> _transferredAt = [];
     private readonly Dictionary<(uint Group, ulong Node), long> _balancedAt = [];
     private TaskDriver? _tasks;
     private long _steppedAt = member.Time.GetTimestamp();
+    private long _busyAt = member.Time.GetTimestamp();
     private volatile NodeStatus[] _surveyed = [];
 
     /// <summary>The statuses of the storage nodes when this node last polled them as the catalog's leader.</summary>
@@ -43,8 +49,17 @@ internal sealed class PlacementDriver(
     private static bool IsSettled(CatalogSnapshot catalog)
         => catalog.Placements.Values.All(placement => placement.Replicas.All(replica => !replica.Leaving));
 
+    private static bool IsCalm(CatalogSnapshot catalog, NodeStatus[] statuses)
+        => IsSettled(catalog) && !TaskDriver.Running(catalog).Any()
+            && statuses.Length == catalog.Nodes.Values.Count(IsPolled)
+            && Array.TrueForAll(statuses, static status => !status.NotReady && status.Replicas.All(static replica
+                => ReplicaHealth.ProblemOf(replica) == ReplicaProblem.None));
+
+    private static bool IsPolled(NodeDefinition node) => node is { State: NodeState.Active, Storage: true };
+
     protected override async Task ActAsync()
     {
+        Task replaced = View.Replaced;
         int active = View.Current.Nodes.Values.Count(static node => node.State == NodeState.Active);
         _tasks = nodes.Leads(CatalogAuthority.Group) ? _tasks ?? new TaskDriver(member, nodes, cluster) : null;
         if (_tasks is not null && (View.Current.Nodes.Count > 1 || TaskDriver.Running(View.Current).Any()
@@ -54,7 +69,11 @@ internal sealed class PlacementDriver(
             await StepAsync(_tasks);
         }
 
-        await Task.Delay(Math.Max(1, active / NodesPerPause) * Limits.PlacementPause, Time, Stopping);
+        TimeSpan pause = Math.Max(1, active / NodesPerPause) * Limits.PlacementPause;
+        await (_tasks is null ? Time.PauseAsync(pause, Stopping)
+            : Time.GetElapsedTime(_busyAt) < s_calmDelay ? Task.Delay(pause, Time, Stopping)
+            : Task.WhenAny(replaced, Time.PauseAsync(CalmPauseFactor * pause, Stopping).OnContext()));
+        _busyAt = _tasks is null || replaced.IsCompleted ? Time.GetTimestamp() : _busyAt;
     }
 
     private async Task StepAsync(TaskDriver tasks)
@@ -62,6 +81,7 @@ internal sealed class PlacementDriver(
         CatalogSnapshot catalog = View.Current;
         NodeStatus[] statuses = await CollectStatusesAsync(catalog);
         _surveyed = statuses;
+        _busyAt = IsCalm(catalog, statuses) ? _busyAt : Time.GetTimestamp();
         View.Learn(statuses.SelectMany(static status => status.UnrecordedSplits));
 
         // This comes first, because a new placement could otherwise keep a replica that has already left its group.
@@ -126,7 +146,7 @@ internal sealed class PlacementDriver(
     {
         StatusQueries others = new(member.Cluster, catalog, member.Environment.Peer);
         NodeStatus?[] statuses = await Task.WhenAll(catalog.Nodes.Values
-            .Where(node => node is { State: NodeState.Active, Storage: true })
+            .Where(IsPolled)
             .Select(async node
                 => node.Id == member.Self.Id ? FindOwnStatus() : (await others.StatusAsync(node.Id, Stopping)).Status));
         return [.. statuses.OfType<NodeStatus>()];
@@ -213,7 +233,7 @@ internal sealed class PlacementDriver(
 
     private async Task TransferAsync(CatalogSnapshot catalog, NodeStatus[] statuses, LeaderMove move)
     {
-        _transferredAt[move.Group] = Time.GetTimestamp();
+        _busyAt = _transferredAt[move.Group] = Time.GetTimestamp();
         ulong replica = statuses.Where(status => status.Node == move.To).SelectMany(status => status.Replicas)
             .First(state => state.Group == move.Group).Replica;
         try

@@ -107,6 +107,25 @@ public sealed class PlacementDriverTests : IAsyncLifetime
         Assert.Equal(expected, rounds);
     }
 
+    [Theory]
+    [InlineData(false, 10)]
+    [InlineData(true, 30)]
+    public void A_calm_cluster_is_polled_less_often(bool hasTrouble, int expected)
+    {
+        Member.Show(Catalogs.Of(1, [Catalogs.Node(1)], Catalogs.Placement(0, (1, 1))));
+        Member.Status = new NodeStatus { Node = 1, NotReady = hasTrouble };
+        (SimulatedWorld world, int rounds) = (new(1), 0);
+        world.Run(async () =>
+        {
+            await using PlacementDriver driver = NewDriver(() => ++rounds > 0, world.Time);
+            driver.Start();
+            await Task.Delay(30.5 * Limits.PlacementPause, world.Time); // virtual: the rounds are counted
+            rounds = 0;
+            await Task.Delay(30 * Limits.PlacementPause, world.Time);
+        });
+        Assert.Equal(expected, rounds);
+    }
+
     private async Task AssertNotAskedAsync(ulong[] leaders, ulong[] followers, bool isCommitted = true)
     {
         ShowLeaving(leaders, followers);
