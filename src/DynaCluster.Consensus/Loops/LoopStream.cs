@@ -20,6 +20,9 @@ public sealed class LoopStream(Socket socket, Action disposed) : Stream
     /// <summary>Whether a read that had to wait continues on the loop's thread instead of the thread pool.</summary>
     public bool RunsInline { get; set; }
 
+    /// <summary>Whether the next read is better continued on a busy thread pool, beside similar ones.</summary>
+    public bool SharesWork { get; set; }
+
     /// <summary>Whether the last small request took long, or there has been none.</summary>
     public bool WasSlow { get; set; } = true;
 
@@ -51,14 +54,14 @@ public sealed class LoopStream(Socket socket, Action disposed) : Stream
 
     /// <summary>Handles an event of a client's socket.</summary>
     /// <returns>Whether input was handled inline, on this thread.</returns>
-    public bool Notify(uint flags, bool mayRunInline)
+    public bool Notify(uint flags, bool mayRunInline, bool isPoolIdle)
     {
         if (!NoteEvent(flags))
         {
             return false;
         }
 
-        if (mayRunInline && RunsInline)
+        if (mayRunInline && RunsInline && (!SharesWork || isPoolIdle))
         {
             _readable.Set(continuesInline: true);
             return true;

@@ -20,10 +20,14 @@ namespace DynaCluster.Node.Groups;
 internal sealed class PartitionExchange(PartitionsServiceParts parts, ILogger log)
 {
     private const int PartitionFragmentBytes = 1024 * 1024;
+
+    /// <summary>Bounded by the requests being served.</summary>
     private readonly Channel<PartitionAnswer> _answers = Channel.CreateUnbounded<PartitionAnswer>(
-        new UnboundedChannelOptions { SingleReader = true }); // bounded by the requests being served
+        new UnboundedChannelOptions { SingleReader = true, AllowSynchronousContinuations = true });
+
     private readonly RequestGate _serving = new();
     private int _activeCalls;
+    private volatile bool _hasReceivedSeveral;
 
     /// <summary>Completes when the stream has ended and none of its requests is still being served.</summary>
     public async Task RunAsync(
@@ -66,6 +70,7 @@ internal sealed class PartitionExchange(PartitionsServiceParts parts, ILogger lo
     {
         while (await requests.MoveNext(token))
         {
+            _hasReceivedSeveral = requests.Current.Calls.Count > 1;
             foreach (PartitionCall call in requests.Current.Calls)
             {
                 if (_serving.TryEnter())
@@ -169,7 +174,12 @@ internal sealed class PartitionExchange(PartitionsServiceParts parts, ILogger lo
         ChannelReader<PartitionAnswer> answers = _answers.Reader;
         while (await answers.WaitToReadAsync(token))
         {
-            await Turns.YieldToOthersAsync();
+            // A response that no other is likely to follow is sent by the thread that has produced it.
+            if (_hasReceivedSeveral || Volatile.Read(ref _activeCalls) > 1 || !Turns.IsPoolIdle)
+            {
+                await Turns.YieldToOthersAsync();
+            }
+
             PartitionAnswers batch = new();
             PartitionAnswer? large = null;
             for (int bytes = 0; bytes < Limits.PartitionBatchBytes && answers.TryRead(out PartitionAnswer? answer);)

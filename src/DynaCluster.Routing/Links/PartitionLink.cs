@@ -2,6 +2,7 @@ using System.Threading.Channels;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
+using DynaCluster.Model.Time;
 using DynaCluster.Protocol;
 using DynaCluster.Telemetry.Traces;
 using Grpc.Core;
@@ -126,7 +127,8 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
     {
         if (_queue is null && !_isLost && !_stopping.IsCancellationRequested)
         {
-            _queue = Channel.CreateUnbounded<PartitionCall>(new UnboundedChannelOptions { SingleReader = true });
+            _queue = Channel.CreateUnbounded<PartitionCall>(
+                new UnboundedChannelOptions { SingleReader = true, AllowSynchronousContinuations = true });
         }
 
         return _queue;
@@ -199,12 +201,17 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
     /// <summary>Pings the node while requests are waiting for it.</summary>
     private async Task ListenAsync(ChannelWriter<PartitionCall> queue, CancellationToken token)
     {
-        using PeriodicTimer pulse = new(PartitionPulse, _time);
         try
         {
-            while (await pulse.WaitForNextTickAsync(token))
+            while (true)
             {
-                foreach (PendingAnswer pending in Listen(queue))
+                await _time.PauseAsync(PartitionPulse, token);
+                if (TryBeginPing())
+                {
+                    queue.TryWrite(new PartitionCall { Ping = new LinkPing() });
+                }
+
+                foreach (PendingAnswer pending in FindAbandoned())
                 {
                     pending.Fail();
                 }
@@ -216,17 +223,21 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
         }
     }
 
-    /// <returns>The repeatable calls, which need not keep waiting, if the node is unresponsive.</returns>
-    private PendingAnswer[] Listen(ChannelWriter<PartitionCall> queue)
+    private bool TryBeginPing()
     {
         lock (_gate)
         {
-            if (_pingedAt is null && _pending.Count > 0)
-            {
-                _pingedAt = _time.GetTimestamp();
-                queue.TryWrite(new PartitionCall { Ping = new LinkPing() });
-            }
+            bool isDue = _pingedAt is null && _pending.Count > 0;
+            _pingedAt = isDue ? _time.GetTimestamp() : _pingedAt;
+            return isDue;
+        }
+    }
 
+    /// <returns>The repeatable calls, which need not keep waiting, if the node is unresponsive.</returns>
+    private PendingAnswer[] FindAbandoned()
+    {
+        lock (_gate)
+        {
             return IsSilent ? [.. _pending.Values.Where(static pending => pending.IsRepeatable)] : [];
         }
     }
@@ -251,7 +262,11 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
     {
         while (await queue.WaitToReadAsync(token))
         {
-            await Turns.YieldToOthersAsync();
+            if (!IsAlone())
+            {
+                await Turns.YieldToOthersAsync();
+            }
+
             PartitionCalls batch = new();
             for (int bytes = 0; bytes < Limits.PartitionBatchBytes && queue.TryRead(out PartitionCall? call);)
             {
@@ -271,6 +286,15 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
             {
                 await stream.WriteAsync(batch, token);
             }
+        }
+    }
+
+    /// <summary>Whether a call is best sent by its caller's thread, because no other is likely to follow.</summary>
+    private bool IsAlone()
+    {
+        lock (_gate)
+        {
+            return _pending.Count <= 1 && Turns.IsPoolIdle;
         }
     }
 

@@ -46,12 +46,13 @@ internal static class InlineRequests
     /// The client's next request is probably like this small one. After slow ones, such as queries that have skipped
     /// many deleted items, the next must not block the loop. A single one may only have been preempted. After one that
     /// waited for a sequencer or another node, the next can share a log entry or a message with other requests that the
-    /// thread pool runs at the same time.
+    /// thread pool runs at the same time, if there are any.
     /// </summary>
     public static void NoteRun(LoopStream stream, bool isSmall, bool isCompleted, long begun)
     {
         bool isSlow = TimeProvider.System.GetElapsedTime(begun) >= Limits.InlineRequestDuration;
-        stream.RunsInline = isSmall && (isCompleted || SocketThreads.WaitsForDisk) && !(isSlow && stream.WasSlow);
+        stream.RunsInline = isSmall && !(isSlow && stream.WasSlow);
+        stream.SharesWork = !isCompleted && !SocketThreads.WaitsForDisk;
         stream.WasSlow = isSlow;
     }
 

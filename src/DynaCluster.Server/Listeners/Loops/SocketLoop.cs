@@ -52,7 +52,9 @@ internal sealed class SocketLoop
                 // A backlog goes to the thread pool, where the overload protection measures it.
                 (long id, uint flags) = _epoll.EventAt(index);
                 bool keepsUp = TimeProvider.System.GetElapsedTime(begun) < Limits.SocketLoopRoundDuration;
-                requests += _streams.Find(id)?.Notify(flags, mayRunInline: keepsUp) == true ? 1 : 0;
+                LoopStream? stream = _streams.Find(id);
+                bool isPoolIdle = stream is { SharesWork: true } && Turns.IsPoolIdle;
+                requests += stream?.Notify(flags, mayRunInline: keepsUp, isPoolIdle) == true ? 1 : 0;
             }
 
             SocketThreads.AddRequests(requests);

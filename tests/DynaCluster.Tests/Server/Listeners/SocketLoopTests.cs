@@ -6,6 +6,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Threading.Channels;
+using DynaCluster.Consensus.Loops;
 using DynaCluster.Consensus.Ports;
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
@@ -66,26 +67,31 @@ public sealed class SocketLoopTests : IAsyncDisposable
         }
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task After_a_request_that_was_slow_or_had_to_wait_the_next_one_runs_on_the_thread_pool(bool waits)
+    [Fact]
+    public async Task After_a_request_that_was_slow_the_next_one_runs_on_the_thread_pool()
     {
-        using SemaphoreSlim ends = new(0);
         await ListenAsync(async context =>
         {
             await DescribeAsync(context);
-            await (waits ? ends.WaitAsync(_late.Token) : Task.CompletedTask);
-            Thread.Sleep(waits ? TimeSpan.Zero : 2 * Limits.InlineRequestDuration); // makes the request slow
+            Thread.Sleep(2 * Limits.InlineRequestDuration); // makes the request slow
         });
         Stream client = await ConnectAsync(tls: false);
         for (int round = 0; round < 10; round++)
         {
             Assert.Equal("pool 2", await CallAsync(client, Request("PutItem")));
             await PauseAsync();
-            ends.Release();
             await PauseAsync();
         }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void After_a_request_that_had_to_wait_the_next_one_runs_on_the_loop_only_if_the_pool_is_idle(bool isPoolIdle)
+    {
+        using LoopStream stream = new(new Socket(SocketType.Stream, ProtocolType.Tcp), static () => { });
+        (stream.RunsInline, stream.SharesWork) = (true, true);
+        Assert.Equal(isPoolIdle, stream.Notify(Epoll.Readable, mayRunInline: true, isPoolIdle));
     }
 
     [Fact]
