@@ -1,7 +1,6 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
-using DynaCluster.Model.Time;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Storage.Engines;
@@ -56,7 +55,7 @@ internal sealed class ExpirySweeper : BackgroundTask
 
     protected override async Task ActAsync()
     {
-        await _core.Time.PauseAsync(_interval, Stopping);
+        await Task.Delay(_interval, _core.Time, Stopping);
         long epoch = _core.Sequencer.Epoch;
         if (epoch == 0)
         {
