@@ -67,8 +67,7 @@ public sealed class LoopStream(Socket socket, Action disposed) : Stream
             return true;
         }
 
-        _ = SocketThreads.Backlog.StartNew(
-            static readable => ((AsyncSignal)readable!).Set(continuesInline: true), _readable); // state is _readable
+        SocketThreads.Defer(_readable);
         return false;
     }
 

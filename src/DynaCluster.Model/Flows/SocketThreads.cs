@@ -4,6 +4,7 @@ namespace DynaCluster.Model.Flows;
 public static class SocketThreads
 {
     private static long s_requests;
+    private static int s_deferred;
 
     /// <summary>Whether this thread is one of them. Other clients then wait for it, so it must do no long work.
     /// </summary>
@@ -25,6 +26,22 @@ public static class SocketThreads
 
     /// <summary>About how many requests have started on these threads, without waiting for the thread pool.</summary>
     public static long Requests => Volatile.Read(ref s_requests);
+
+    /// <summary>Whether nothing waits for the thread pool, in its own queue or in the <see cref="Backlog"/>.</summary>
+    public static bool IsPoolIdle => Volatile.Read(ref s_deferred) == 0 && Turns.IsPoolIdle;
+
+    /// <summary>Continues the reader of a client's socket from the <see cref="Backlog"/>.</summary>
+    public static void Defer(AsyncSignal readable)
+    {
+        Interlocked.Increment(ref s_deferred);
+        _ = Backlog.StartNew(
+            static signal =>
+            {
+                Interlocked.Decrement(ref s_deferred);
+                ((AsyncSignal)signal!).Set(continuesInline: true); // the state is never null
+            },
+            readable);
+    }
 
     public static void AddRequests(int count) => Interlocked.Add(ref s_requests, count);
 }

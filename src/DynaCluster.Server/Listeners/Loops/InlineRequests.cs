@@ -8,7 +8,7 @@ namespace DynaCluster.Server.Listeners.Loops;
 /// Decides which requests run on the thread of their <see cref="SocketLoop"/>: small ones for a single item or a single
 /// partition key. All others first move to the thread pool, so that they do not delay the loop's other clients.
 /// </summary>
-internal static class InlineRequests
+public static class InlineRequests
 {
     public const string TargetHeader = "X-Amz-Target";
 

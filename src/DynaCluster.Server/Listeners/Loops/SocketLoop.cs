@@ -53,7 +53,7 @@ internal sealed class SocketLoop
                 (long id, uint flags) = _epoll.EventAt(index);
                 bool keepsUp = TimeProvider.System.GetElapsedTime(begun) < Limits.SocketLoopRoundDuration;
                 LoopStream? stream = _streams.Find(id);
-                bool isPoolIdle = stream is { SharesWork: true } && Turns.IsPoolIdle;
+                bool isPoolIdle = stream is { SharesWork: true } && SocketThreads.IsPoolIdle;
                 requests += stream?.Notify(flags, mayRunInline: keepsUp, isPoolIdle) == true ? 1 : 0;
             }
 

@@ -11,6 +11,7 @@ using DynaCluster.Consensus.Ports;
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Server.Listeners;
+using DynaCluster.Server.Listeners.Loops;
 using DynaCluster.Tests.Consensus.Links;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -85,33 +86,19 @@ public sealed class SocketLoopTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void After_a_request_that_had_to_wait_the_next_one_runs_on_the_loop_only_if_the_pool_is_idle(bool isPoolIdle)
+    [InlineData("nothing", false, true)]
+    [InlineData("the disk", false, true)]
+    [InlineData("a sequencer", false, false)]
+    [InlineData("a sequencer", true, true)]
+    public void Only_a_request_that_can_share_work_sends_the_next_one_to_a_busy_pool(
+        string waitedFor, bool isPoolIdle, bool staysOnLoop)
     {
         using LoopStream stream = new(new Socket(SocketType.Stream, ProtocolType.Tcp), static () => { });
-        (stream.RunsInline, stream.SharesWork) = (true, true);
-        Assert.Equal(isPoolIdle, stream.Notify(Epoll.Readable, mayRunInline: true, isPoolIdle));
-    }
-
-    [Fact]
-    public async Task After_a_request_that_waited_for_the_disk_the_next_one_runs_on_the_loop()
-    {
-        using SemaphoreSlim ends = new(0);
-        await ListenAsync(async context =>
-        {
-            SocketThreads.WaitsForDisk = true;
-            await DescribeAsync(context);
-            await ends.WaitAsync(_late.Token);
-        });
-        Stream client = await ConnectAsync(tls: false);
-        for (string response = ""; response != "loop 2";) // the deadline of the test bounds the repetitions
-        {
-            response = await CallAsync(client, Request("GetItem"));
-            await PauseAsync();
-            ends.Release();
-            await PauseAsync();
-        }
+        stream.WasSlow = false;
+        long begun = InlineRequests.BeginRun();
+        SocketThreads.WaitsForDisk = waitedFor == "the disk";
+        InlineRequests.NoteRun(stream, isSmall: true, isCompleted: waitedFor == "nothing", begun);
+        Assert.Equal(staysOnLoop, stream.Notify(Epoll.Readable, mayRunInline: true, isPoolIdle));
     }
 
     [Fact]
