@@ -53,8 +53,8 @@ internal sealed class SocketLoop
                 (long id, uint flags) = _epoll.EventAt(index);
                 bool keepsUp = TimeProvider.System.GetElapsedTime(begun) < Limits.SocketLoopRoundDuration;
                 LoopStream? stream = _streams.Find(id);
-                bool isPoolIdle = stream is { SharesWork: true } && SocketThreads.IsPoolIdle;
-                requests += stream?.Notify(flags, mayRunInline: keepsUp, isPoolIdle) == true ? 1 : 0;
+                bool isAlone = count == 1 && stream is { SharesWork: true } && SocketThreads.IsPoolIdle;
+                requests += stream?.Notify(flags, mayRunInline: keepsUp, isAlone) == true ? 1 : 0;
             }
 
             SocketThreads.AddRequests(requests);
