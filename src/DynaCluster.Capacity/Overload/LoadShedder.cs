@@ -39,6 +39,10 @@ internal sealed class LoadShedder(TableMeters meters, Func<bool> isAlone)
     /// Serving it takes less time than their retries would.</summary>
     private const int BurstRequests = 1024;
     private const int LargeReadsOverloaded = 16;
+
+    /// <summary>Enough to keep the processors busy until the next tick. More would only be late, or be dropped for lack
+    /// of memory after they have been read.</summary>
+    private const int LargeReadsEnough = 12;
     private const double OpenMin = 0.05;
 
     /// <summary>A page can wait twice, to be read and to be encoded, and clients give up after about a second.
@@ -49,6 +53,9 @@ internal sealed class LoadShedder(TableMeters meters, Func<bool> isAlone)
 
     /// <summary>The requests that have been started from the queues since the delay began.</summary>
     private long _delayedRequests;
+
+    /// <summary>Whether a tick has found enough large reads since the last decision.</summary>
+    private bool _hadEnough;
 
     public bool IsShedding => meters.IsShedding;
 
@@ -70,7 +77,7 @@ internal sealed class LoadShedder(TableMeters meters, Func<bool> isAlone)
                 share.Open = Math.Max(OpenMin, share.Open * 0.8);
             }
         }
-        else if ((sample.DelayMax < Calm && sample.LargeReads < LargeReadsOverloaded / 2)
+        else if ((sample.DelayMax < Calm && sample.LargeReads < LargeReadsOverloaded / 2 && !_hadEnough)
             || sample.Processors < BusyProcessors || (active.Length <= 1 && isAlone()))
         {
             foreach (Share share in _shares.Values)
@@ -84,17 +91,22 @@ internal sealed class LoadShedder(TableMeters meters, Func<bool> isAlone)
             _shares.Remove(gone);
         }
 
+        _hadEnough = false;
         meters.IsShedding = _shares.Values.Any(static share => share.Open < 1);
     }
 
     /// <summary>Opens or closes each throttled table for the next few milliseconds.</summary>
-    public void Tick()
+    /// <param name="largeReads">The pages that wait now to be read, encoded or sent, for each processor. A whole sample
+    /// would admit far too many before the next decision.</param>
+    public void Tick(double largeReads)
     {
+        bool hasEnough = largeReads >= LargeReadsEnough;
+        _hadEnough |= hasEnough;
         foreach ((TableMeter meter, Share share) in _shares)
         {
             if (share.Open < 1 || meter.IsShed)
             {
-                share.Credit += share.Open;
+                share.Credit += hasEnough && share.Open < 1 ? OpenMin : share.Open;
                 meter.IsShed = share.Credit < 1;
                 share.Credit -= meter.IsShed ? 0 : 1;
             }

@@ -101,7 +101,7 @@ internal sealed partial class LoadWatch(TableMeters meters, ReadScheduler largeR
     {
         // The counters are read only under strain, so the first reading covers an unknown time and decides nothing.
         _shedder.Decide(_wasMeasuring ? sample : sample with { Processors = 0 });
-        _shedder.Tick();
+        Tick();
         if (_shedder.IsShedding)
         {
             if (_shedAt is not { } last || context.Time.GetElapsedTime(last) > s_logGap)
@@ -112,6 +112,8 @@ internal sealed partial class LoadWatch(TableMeters meters, ReadScheduler largeR
             _shedAt = context.Time.GetTimestamp();
         }
     }
+
+    private void Tick() => _shedder.Tick((double)(largeReads.Waiting + largeReads.Unsent) / Environment.ProcessorCount);
 
     internal LoadSample Measure()
     {
@@ -133,7 +135,7 @@ internal sealed partial class LoadWatch(TableMeters meters, ReadScheduler largeR
             _stop.Wait(s_tick);
             if (_shedder.IsShedding)
             {
-                _shedder.Tick();
+                Tick();
             }
 
             bool hasRun = _probe.IsCompleted;

@@ -4,6 +4,8 @@ namespace DynaCluster.Model.Flows;
 /// memory.</summary>
 public class ReadScheduler
 {
+    private int _unsent;
+
     public static ReadScheduler Inline { get; } = new();
 
     /// <summary>The reads that wait for a thread.</summary>
@@ -11,6 +13,11 @@ public class ReadScheduler
 
     /// <summary>The reads that have left the queue.</summary>
     public long Started { get; protected set; }
+
+    /// <summary>The large results that have been read, and wait to be sent to another node.</summary>
+    public int Unsent => Volatile.Read(ref _unsent);
+
+    public void AddUnsent(int change) => Interlocked.Add(ref _unsent, change);
 
     /// <summary>Whether so many reads of a table are waiting that further requests should be rejected.</summary>
     public virtual bool IsFull(uint table) => false;

@@ -250,6 +250,7 @@ public sealed class ClusterNode : INodeEnvironment, IAsyncDisposable
                     {
                         Link = _links.Find,
                         Drain = _drain,
+                        LargeReads = LargeReads,
                     }),
                 NodePortService.Of<ClusterService>(this) with { Gates = [new RunGate(Member.Guard).ServeAsync] },
                 .. _moreServices,

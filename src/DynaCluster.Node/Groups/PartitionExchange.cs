@@ -150,8 +150,16 @@ internal sealed class PartitionExchange(PartitionsServiceParts parts, ILogger lo
             parts.Memory.Take(bytes);
         }
 
+        if (IsLargePage(answer))
+        {
+            parts.LargeReads.AddUnsent(1);
+        }
+
         return answer;
     }
+
+    private static bool IsLargePage(IGroupAnswer answer)
+        => answer is RangeResponse && answer.ValueBytes > Limits.FirstPieceBytes;
 
     /// <summary>Releases the memory of a response that was sent or will never be sent.</summary>
     private void Release(PartitionAnswer sent)
@@ -164,6 +172,11 @@ internal sealed class PartitionExchange(PartitionsServiceParts parts, ILogger lo
         if (MessageMemory.Of(answer) is var bytes and > 0)
         {
             parts.Memory.Return(bytes);
+        }
+
+        if (IsLargePage(answer))
+        {
+            parts.LargeReads.AddUnsent(-1);
         }
 
         (answer as IDisposable)?.Dispose(); // its item may be in pooled memory

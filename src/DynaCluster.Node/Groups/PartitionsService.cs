@@ -54,4 +54,7 @@ public sealed record PartitionsServiceParts(Guid Cluster, IPartitionChannel Grou
     public required Func<ulong, IPartitionChannel?> Link { get; init; }
 
     public ExchangeDrain Drain { get; init; } = new();
+
+    /// <summary>Counts the pages that wait for their stream, so that overload protection sees that queue too.</summary>
+    public ReadScheduler LargeReads { get; init; } = new();
 }

@@ -69,6 +69,20 @@ public sealed class OverloadTests
     }
 
     [Fact]
+    public void A_throttled_table_is_closed_at_once_while_enough_large_reads_wait()
+    {
+        (TableMeter busy, TableMeter quiet) = (Table("busy", 0), Table("quiet", 0));
+        Assert.Equal([1, 1], Admitted(largeReads: 12, busy, quiet));
+        Run(1, s_calm with { LargeReads = 16 }, (busy, 2000), (quiet, 20));
+        Assert.InRange(Admitted(largeReads: 11, busy)[0], 0.79, 0.81);
+        double[] open = Admitted(largeReads: 12, busy, quiet);
+        Assert.InRange(open[0], 0.04, 0.06);
+        Assert.Equal(1, open[1]);
+        Assert.InRange(Run(1, s_calm, (busy, 2000))[0], 0.79, 0.81); // the queue was short only because of those ticks
+        Assert.InRange(Run(1, s_calm, (busy, 2000))[0], 0.9, 1);
+    }
+
+    [Fact]
     public void HazardK10_a_table_within_its_provision_is_throttled_last()
     {
         double[] open = Run(3, s_overloaded, (Table("large", 30_000), 2000), (Table("small", 100), 1000));
@@ -176,11 +190,17 @@ public sealed class OverloadTests
             _shedder.Decide(sample);
         }
 
+        return Admitted(largeReads: 0, [.. loads.Select(static one => one.Table)]);
+    }
+
+    /// <returns>For each table, the part of a hundred ticks in which it was admitted.</returns>
+    private double[] Admitted(double largeReads, params TableMeter[] tables)
+    {
         bool[][] ticks = [.. Enumerable.Range(0, 100).Select(_ =>
         {
-            _shedder.Tick();
-            return loads.Select(static one => one.Table.Admit(0, isWrite: false) is null).ToArray();
+            _shedder.Tick(largeReads);
+            return tables.Select(static one => one.Admit(0, isWrite: false) is null).ToArray();
         })];
-        return [.. loads.Select((_, at) => ticks.Count(tick => tick[at]) / 100.0)];
+        return [.. tables.Select((_, at) => ticks.Count(tick => tick[at]) / 100.0)];
     }
 }
