@@ -54,9 +54,6 @@ internal sealed class LoadShedder(TableMeters meters, Func<bool> isAlone)
     /// <summary>The requests that have been started from the queues since the delay began.</summary>
     private long _delayedRequests;
 
-    /// <summary>Whether a tick has found enough large reads since the last decision.</summary>
-    private bool _hadEnough;
-
     public bool IsShedding => meters.IsShedding;
 
     public void Decide(LoadSample sample)
@@ -70,20 +67,31 @@ internal sealed class LoadShedder(TableMeters meters, Func<bool> isAlone)
         bool isOverloaded = sample.Processors >= BusyProcessors && (active.Length > 1 || !isAlone())
             && ((sample.DelayMin > Overloaded && backlog >= BacklogRequests && _delayedRequests > BurstRequests)
                 || sample.LargeReads >= LargeReadsOverloaded || AreLargeReadsLate(sample));
+        Share[] busy = [.. AboveFairShare(active)];
         if (isOverloaded)
         {
-            foreach (Share share in AboveFairShare(active))
+            foreach (Share share in busy)
             {
                 share.Open = Math.Max(OpenMin, share.Open * 0.8);
             }
         }
-        else if ((sample.DelayMax < Calm && sample.LargeReads < LargeReadsOverloaded / 2 && !_hadEnough)
-            || sample.Processors < BusyProcessors || (active.Length <= 1 && isAlone()))
+        else if (sample.Processors < BusyProcessors || (active.Length <= 1 && isAlone()))
         {
-            foreach (Share share in _shares.Values)
-            {
-                share.Open = Math.Min(1, (share.Open * 1.15) + 0.01);
-            }
+            Reopen(_shares.Values);
+        }
+        else if (sample.DelayMax < Calm && sample.LargeReads < LargeReadsOverloaded / 2)
+        {
+            Reopen(_shares.Values.Where(static share => !share.WasHeld));
+        }
+
+        foreach (Share share in _shares.Values)
+        {
+            (share.IsBusy, share.WasHeld) = (false, false);
+        }
+
+        foreach (Share share in busy)
+        {
+            share.IsBusy = true;
         }
 
         foreach (TableMeter gone in _shares.Keys.Except(meters.All).ToArray())
@@ -91,7 +99,6 @@ internal sealed class LoadShedder(TableMeters meters, Func<bool> isAlone)
             _shares.Remove(gone);
         }
 
-        _hadEnough = false;
         meters.IsShedding = _shares.Values.Any(static share => share.Open < 1);
     }
 
@@ -100,16 +107,24 @@ internal sealed class LoadShedder(TableMeters meters, Func<bool> isAlone)
     /// would admit far too many before the next decision.</param>
     public void Tick(double largeReads)
     {
-        bool hasEnough = largeReads >= LargeReadsEnough;
-        _hadEnough |= hasEnough;
         foreach ((TableMeter meter, Share share) in _shares)
         {
             if (share.Open < 1 || meter.IsShed)
             {
-                share.Credit += hasEnough && share.Open < 1 ? OpenMin : share.Open;
+                bool isHeld = largeReads >= LargeReadsEnough && share is { IsBusy: true, Open: < 1 };
+                share.WasHeld |= isHeld;
+                share.Credit += isHeld ? OpenMin : share.Open;
                 meter.IsShed = share.Credit < 1;
                 share.Credit -= meter.IsShed ? 0 : 1;
             }
+        }
+    }
+
+    private static void Reopen(IEnumerable<Share> shares)
+    {
+        foreach (Share share in shares)
+        {
+            share.Open = Math.Min(1, (share.Open * 1.15) + 0.01);
         }
     }
 
@@ -180,5 +195,11 @@ internal sealed class LoadShedder(TableMeters meters, Func<bool> isAlone)
         public double Open { get; set; } = 1;
 
         public double Credit { get; set; }
+
+        /// <summary>Whether the table was above its fair share at the last decision.</summary>
+        public bool IsBusy { get; set; }
+
+        /// <summary>Whether a tick has closed it for the waiting pages since then.</summary>
+        public bool WasHeld { get; set; }
     }
 }

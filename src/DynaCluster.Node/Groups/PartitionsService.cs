@@ -55,6 +55,6 @@ public sealed record PartitionsServiceParts(Guid Cluster, IPartitionChannel Grou
 
     public ExchangeDrain Drain { get; init; } = new();
 
-    /// <summary>Counts the pages that wait for their stream, so that overload protection sees that queue too.</summary>
-    public ReadScheduler LargeReads { get; init; } = new();
+    /// <summary>Counts the pages that wait for their stream, which a throttled table must not add to.</summary>
+    public required ReadScheduler LargeReads { get; init; }
 }

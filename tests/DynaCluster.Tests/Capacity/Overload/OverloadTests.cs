@@ -83,6 +83,22 @@ public sealed class OverloadTests
     }
 
     [Fact]
+    public void The_waiting_pages_of_another_table_do_not_keep_a_table_throttled()
+    {
+        (TableMeter former, TableMeter scanned) = (Table("former", 0), Table("scanned", 0));
+        Run(3, s_overloaded, (former, 2000), (scanned, 20));
+        Assert.True(_shedder.IsShedding);
+        for (int sample = 0; sample < 15; sample++)
+        {
+            Admitted(largeReads: 12, former);
+            Run(1, s_calm, (former, 20), (scanned, 2000));
+        }
+
+        Assert.False(_shedder.IsShedding);
+        Assert.Equal([1, 1], Admitted(largeReads: 12, former, scanned));
+    }
+
+    [Fact]
     public void HazardK10_a_table_within_its_provision_is_throttled_last()
     {
         double[] open = Run(3, s_overloaded, (Table("large", 30_000), 2000), (Table("small", 100), 1000));

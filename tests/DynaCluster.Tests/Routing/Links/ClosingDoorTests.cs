@@ -45,6 +45,7 @@ public sealed class ClosingDoorTests
         PartitionsServiceParts parts = new(Guid.Empty, new FakePartitions(time), new MemoryBudget(int.MaxValue, time))
         {
             Link = static _ => null,
+            LargeReads = new(),
         };
         await using NodePort second = await NodePort.OpenAsync(
             address, NullLoggerFactory.Instance, [NodePortService.Of<PartitionsService>(parts)]);

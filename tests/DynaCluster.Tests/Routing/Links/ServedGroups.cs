@@ -36,6 +36,7 @@ internal sealed class ServedGroups : IAsyncDisposable
             cluster, groups, memory ?? new MemoryBudget(int.MaxValue, TimeProvider.System))
         {
             Link = static _ => null,
+            LargeReads = new(),
         });
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(
             IPAddress.Loopback, 0, listen => listen.Protocols = HttpProtocols.Http2));

@@ -24,6 +24,7 @@ public sealed class UnsentPagesTests
         PartitionsServiceParts parts = new(Guid.Empty, groups, new MemoryBudget(int.MaxValue, TimeProvider.System))
         {
             Link = static _ => null,
+            LargeReads = new(),
         };
         StalledStream stream = new();
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(Token);
