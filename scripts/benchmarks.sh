@@ -2,7 +2,7 @@
 # ./dev bench NAME. bench/DynaCluster.Bench implements the benchmarks. Every benchmark needs a short run in .ci/steps.
 
 # The build that nightly compares with. After a gain, move it to that commit, so that the gain is kept.
-pinned_build=495dab0d
+pinned_build=6ecf5c5e
 
 bench_usage() {
   cat <<'END'
@@ -15,7 +15,7 @@ usage: ./dev bench NAME [options]
   regression  Such nodes and plain ones, compared with a pinned earlier build. Needs wrk, and a native server to compare.
   interference  The p99 of small reads beside TLS handshakes, a slow disk and large batches, compared with 940faeec.
             Needs wrk, cc and a native server.
-  large-table  Uniform and Zipf reads of ten times the caches' size, compared with the pinned build. Needs the same as regression.
+  large-table  Uniform and Zipf reads of ten times the caches' size, compared with 495dab0d. Needs the same as regression.
   scale     The busiest node's CPU time and traffic at one load on 3, 6 and 12 such nodes. Needs ss.
   log       The replicated log compared with a three-member etcd; strong reads; the cost when idle.
   links     Raft frames between two nodes, over gRPC and over a direct link.
@@ -83,7 +83,7 @@ bench() {
   fi
   if [[ $command == vectors && $* != *--help* ]]; then prepare_vectors || return; fi
   if [[ $command =~ ^(regression|interference|large-table)$ && ! $* =~ --other|--help ]]; then
-    [ "$command" != interference ] || baseline=940faeec
+    case $command in interference) baseline=940faeec ;; large-table) baseline=495dab0d ;; esac
     other=$(former_server --native "$baseline") || return
     set -- --other "$other" "$@"
   fi
