@@ -1,7 +1,7 @@
 namespace DynaCluster.Bench;
 
 /// <summary>What the load client sends.</summary>
-/// <param name="Name">get, strong-get, put, put-changed, query or scan: see load.lua.</param>
+/// <param name="Name">get, strong-get, put, put-changed, query, scan or transact: see load.lua.</param>
 /// <param name="Pool">How many different requests; the client picks among them.</param>
 internal sealed record Workload(
     string Name, int Connections, int Keys = 100_000, int ItemBytes = 1024, int Pool = 5000)

@@ -23,7 +23,7 @@ internal sealed class BuildComparison(string? other, int groups, int pairs, int 
     private static readonly TimeSpan s_compilation = TimeSpan.FromSeconds(2);
 
     /// <param name="workloads">Of put, get, strong-get (both at the leader), forward (strong, at another node), query
-    /// (ten items) and scan (a hundred), both eventual at any node.</param>
+    /// (ten items) and scan (a hundred), both eventual at any node, and transact (two puts, at their leader).</param>
     /// <param name="bar">How many times the other's CPU for an operation this build may take.</param>
     /// <returns>Whether the median of every workload is within the bar.</returns>
     public async Task<bool> RunAsync(IReadOnlyCollection<string> workloads, double bar)
@@ -79,7 +79,7 @@ internal sealed class BuildComparison(string? other, int groups, int pairs, int 
     private static async Task<Side> SideAsync(LoadedTrio trio, string build, string workload, TemporaryFolder folder)
     {
         Workload load = new(workload == "forward" ? "strong-get" : workload, Connections, Keys, ItemBytes);
-        if (workload is "get" or "strong-get" or "forward")
+        if (workload is "get" or "strong-get" or "forward" or "transact")
         {
             int[][] led = await trio.LedKeysAsync(Keys);
             int[][] keys = workload == "forward"
