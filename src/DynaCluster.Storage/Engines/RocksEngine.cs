@@ -69,6 +69,8 @@ public sealed unsafe class RocksEngine : IStorageEngine
     public bool HasManyDeletions
         => RocksTuning.AreManyDeletions(Interlocked.Read(ref _unflushedDeletions), Interlocked.Read(ref _flushedKeys));
 
+    public FlushPace Pace => Resources.Pace;
+
     public long SkippedTombstones => Reclamation.SkippedTotal;
 
     public uint KeyGeneration => Cipher?.Key.Generation ?? 0;
@@ -204,6 +206,7 @@ public sealed unsafe class RocksEngine : IStorageEngine
         _itemGaps.EndWrite();
         _indexGaps.EndWrite();
         Check(error);
+        Pace.NoteWritten(batch.Bytes);
         Interlocked.Add(ref _unflushedBytes, batch.Bytes);
         Interlocked.Add(ref _unflushedDeletions, rocksBatch.Deletions);
         foreach (DeletedRange range in batch.DefersCompaction ? [] : rocksBatch.DeletedRanges)

@@ -19,6 +19,13 @@ internal static class RocksLibrary
         }
     }
 
+    /// <returns>The library's handle, for functions outside its C API.</returns>
+    /// <exception cref="DllNotFoundException">There is no library.</exception>
+    public static nint Load()
+        => Resolve(RocksNative.Library, typeof(RocksLibrary).Assembly, null) is var found and not 0
+            ? found
+            : NativeLibrary.Load(RocksNative.Library, typeof(RocksLibrary).Assembly, null);
+
     /// <returns>The library's handle, or 0 to use the default lookup, which throws if it finds no library.</returns>
     private static nint Resolve(string name, Assembly assembly, DllImportSearchPath? searchPath)
         => name == RocksNative.Library

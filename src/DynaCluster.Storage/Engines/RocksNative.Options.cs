@@ -190,6 +190,18 @@ internal static unsafe partial class RocksNative
     public static partial void rocksdb_write_buffer_manager_destroy(nint manager);
 
     [LibraryImport(Library)]
+    public static partial nint rocksdb_ratelimiter_create(long bytesPerSecond, long periodMicroseconds, int fairness);
+
+    [LibraryImport(Library)]
+    public static partial void rocksdb_ratelimiter_destroy(nint limiter);
+
+    [LibraryImport(Library)]
+    public static partial void rocksdb_options_set_ratelimiter(nint options, nint limiter);
+
+    [LibraryImport(Library)]
+    public static partial void rocksdb_options_set_writable_file_max_buffer_size(nint options, ulong value);
+
+    [LibraryImport(Library)]
     public static partial nint rocksdb_readoptions_create();
 
     [LibraryImport(Library)]

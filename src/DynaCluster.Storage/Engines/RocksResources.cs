@@ -16,11 +16,14 @@ public sealed class RocksResources : IDisposable
     /// groups.</param>
     /// <param name="writeBufferBytes">The limit that the flusher enforces on the unflushed writes of all groups.
     /// RocksDB itself flushes only at twice that size, and then flushes the store that is being written to.</param>
-    public RocksResources(long cacheBytes, long writeBufferBytes, NodeKeys? keys = null)
+    /// <param name="time">Measures the rate of writes. By default it is the machine's own, in which the disk works.
+    /// </param>
+    public RocksResources(long cacheBytes, long writeBufferBytes, NodeKeys? keys = null, TimeProvider? time = null)
     {
         Keys = keys ?? NodeKeys.None;
         RocksLibrary.Register();
         GlibcMemory.Configure(); // the server has done so already, but other programs have not
+        Pace = new FlushPace(time ?? TimeProvider.System);
         CacheBytes = cacheBytes;
         WriteBufferBytes = writeBufferBytes;
         Cache = RocksNative.rocksdb_cache_create_lru((nuint)cacheBytes);
@@ -44,6 +47,8 @@ public sealed class RocksResources : IDisposable
     public DiskShares Disk { get; init; } = DiskShares.Ample;
 
     internal long BaseLevelBytes => Disk.Share(RocksTuning.BaseLevelBytes);
+
+    internal FlushPace Pace { get; }
 
     internal nint Cache { get; }
 
@@ -74,6 +79,7 @@ public sealed class RocksResources : IDisposable
     {
         RocksNative.rocksdb_write_buffer_manager_destroy(WriteBuffers);
         RocksNative.rocksdb_cache_destroy(Cache);
+        Pace.Dispose();
     }
 
     /// <param name="bytes"><see cref="int.MaxValue"/> if there is no limit.</param>

@@ -18,7 +18,9 @@ internal static class RocksTuning
     private const nuint LogFileBytesMax = 1024 * 1024;
     private const nuint ManifestBytesMax = 16 * 1024 * 1024;
     private const nuint ManifestPreallocationBytes = 64 * 1024;
-    private const ulong SyncBytes = 1024 * 1024;
+
+    /// <summary>Files reach the disk in pieces of this size. A sync of the log may wait for one of them.</summary>
+    private const ulong SyncBytes = 256 * 1024;
 
     /// <summary>Only a backstop: the flusher's bounds are lower.</summary>
     private const nuint FamilyWriteBufferBytes = 128 * 1024 * 1024;
@@ -87,6 +89,8 @@ internal static class RocksTuning
         rocksdb_options_set_max_open_files(options, -1);
         rocksdb_options_set_max_file_opening_threads(options, FileOpeningThreads);
         rocksdb_options_set_bytes_per_sync(options, SyncBytes);
+        rocksdb_options_set_writable_file_max_buffer_size(options, SyncBytes);
+        resources.Pace.ApplyTo(options);
         rocksdb_options_set_info_log_level(options, Warnings);
         rocksdb_options_set_keep_log_file_num(options, 2);
         rocksdb_options_set_max_log_file_size(options, LogFileBytesMax);

@@ -22,6 +22,7 @@ public sealed class Flusher : IAsyncDisposable
     private TaskCompletionSource _signal = NewSignal();
     private ITimer? _timer;
     private Task _loop = Task.CompletedTask;
+    private volatile PartitionState? _flushing;
     private volatile bool _stopping;
 
     /// <param name="scheduler">Runs the flushes, which block. Production uses the default scheduler, and the simulator
@@ -74,6 +75,7 @@ public sealed class Flusher : IAsyncDisposable
         _stopping = true;
         _timer?.Dispose();
         Wake();
+        using IDisposable? hurry = _flushing?.HurryFlushes();
         await _loop;
     }
 
@@ -117,8 +119,10 @@ public sealed class Flusher : IAsyncDisposable
                 TaskCompletionSource signal = _signal;
                 if (ChooseVictim() is { } victim)
                 {
+                    _flushing = victim;
                     await Task.Factory.StartNew(
-                        victim.Flush, CancellationToken.None, TaskCreationOptions.LongRunning, _scheduler);
+                        victim.FlushSlowly, CancellationToken.None, TaskCreationOptions.LongRunning, _scheduler);
+                    _flushing = null;
                     continue;
                 }
 

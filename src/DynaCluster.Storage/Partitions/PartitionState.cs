@@ -203,6 +203,42 @@ public sealed partial class PartitionState : IDisposable
     /// <summary>Blocks until all applied entries are durable in the state, or the state has stopped.</summary>
     public void Flush()
     {
+        using IDisposable? hurry = HurryFlushes();
+        FlushEngine();
+    }
+
+    /// <summary>
+    /// Creates a consistent copy of the state, using hard links, in a directory that must not exist yet.
+    /// </summary>
+    public void Checkpoint(string folder)
+    {
+        using IDisposable? hurry = HurryFlushes();
+        _engine.Checkpoint(folder);
+    }
+
+    public void Dispose()
+    {
+        using IDisposable? hurry = HurryFlushes();
+        lock (_flushLock)
+        {
+            _disposed = true;
+            _batch.Dispose();
+            _engine.Dispose();
+        }
+    }
+
+    /// <summary>Like <see cref="Flush"/>, but slowly, as long as nothing else waits for a flush.</summary>
+    internal void FlushSlowly()
+    {
+        using IDisposable? slow = _engine.Pace?.Slow();
+        FlushEngine();
+    }
+
+    /// <inheritdoc cref="FlushPace.Hurry"/>
+    internal IDisposable? HurryFlushes() => _engine.Pace?.Hurry();
+
+    private void FlushEngine()
+    {
         lock (_flushLock)
         {
             if (_disposed || HasStopped)
@@ -224,21 +260,6 @@ public sealed partial class PartitionState : IDisposable
             {
                 Stop(failure);
             }
-        }
-    }
-
-    /// <summary>
-    /// Creates a consistent copy of the state, using hard links, in a directory that must not exist yet.
-    /// </summary>
-    public void Checkpoint(string folder) => _engine.Checkpoint(folder);
-
-    public void Dispose()
-    {
-        lock (_flushLock)
-        {
-            _disposed = true;
-            _batch.Dispose();
-            _engine.Dispose();
         }
     }
 

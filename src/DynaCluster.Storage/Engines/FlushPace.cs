@@ -1,0 +1,130 @@
+using System.Runtime.InteropServices;
+
+namespace DynaCluster.Storage.Engines;
+
+/// <summary>
+/// Spreads a flush for which nothing waits over time. Written at once, its data would reach the disk ahead of the log's
+/// next syncs, and delay them. The limit applies to all stores of the process, and also to the compactions that run
+/// during such a flush. Thread-safe.
+/// </summary>
+public sealed unsafe class FlushPace : IDisposable
+{
+    internal const long SlowestBytesPerSecond = 32 * 1024 * 1024;
+
+    /// <summary>Stands for no limit. RocksDB keeps the unused rest of a period's bytes when the rate falls, so a much
+    /// higher rate would let a whole flush pass.</summary>
+    internal const long FastestBytesPerSecond = 4L * 1024 * 1024 * 1024;
+
+    /// <summary>A flush is at least this much faster than the writes that fill the next write buffers.</summary>
+    internal const int WriteRateFactor = 16;
+
+    /// <summary>The rate of writes is measured each time that this much has been written.</summary>
+    internal const long SampleBytes = 1024 * 1024;
+
+    private const long PeriodMicroseconds = 2_000;
+
+    /// <summary>RocksDB's default: one in this many periods serves compactions before flushes.</summary>
+    private const int Fairness = 10;
+
+    /// <summary>GenericRateLimiter::SetBytesPerSecond, which the C API lacks.</summary>
+    private const string SetRateSymbol = "_ZN7rocksdb18GenericRateLimiter17SetBytesPerSecondEl";
+
+    private readonly Lock _gate = new();
+    private readonly TimeProvider _time;
+    private readonly delegate* unmanaged<nint, long, void> _setRate;
+    private nint _limiter;
+    private long _writtenBytes;
+    private (long At, long Bytes) _sample;
+    private long _pacedRate = SlowestBytesPerSecond;
+    private int _pacedFlushes;
+    private int _waiters;
+
+    internal FlushPace(TimeProvider time)
+    {
+        (_time, _sample) = (time, (time.GetTimestamp(), 0));
+        if (NativeLibrary.TryGetExport(RocksLibrary.Load(), SetRateSymbol, out nint setRate))
+        {
+            _setRate = (delegate* unmanaged<nint, long, void>)setRate;
+            _limiter = RocksNative.rocksdb_ratelimiter_create(FastestBytesPerSecond, PeriodMicroseconds, Fairness);
+        }
+    }
+
+    /// <summary>The current limit.</summary>
+    internal long BytesPerSecond { get; private set; } = FastestBytesPerSecond;
+
+    /// <summary>How often the limit was lifted.</summary>
+    internal long Lifts { get; private set; }
+
+    /// <summary>Lifts the limit until the result is disposed of. Call it before waiting for any flush.</summary>
+    public IDisposable Hurry() => new Scope(this, pacedFlushes: 0, waiters: 1);
+
+    public void Dispose()
+    {
+        lock (_gate)
+        {
+            if (_limiter != 0)
+            {
+                RocksNative.rocksdb_ratelimiter_destroy(_limiter);
+                _limiter = 0;
+            }
+        }
+    }
+
+    /// <summary>Sets the limit until the result is disposed of, unless something waits.</summary>
+    internal IDisposable Slow() => new Scope(this, pacedFlushes: 1, waiters: 0);
+
+    /// <summary>Makes a store obey the limit, unless this system's RocksDB cannot change it.</summary>
+    internal void ApplyTo(nint options)
+    {
+        if (_limiter != 0)
+        {
+            RocksNative.rocksdb_options_set_ratelimiter(options, _limiter);
+        }
+    }
+
+    internal void NoteWritten(long bytes)
+    {
+        long written = Interlocked.Add(ref _writtenBytes, bytes);
+        if (written / SampleBytes == (written - bytes) / SampleBytes)
+        {
+            return;
+        }
+
+        lock (_gate)
+        {
+            (long At, long Bytes) now = (_time.GetTimestamp(), Volatile.Read(ref _writtenBytes));
+            double seconds = Math.Max(_time.GetElapsedTime(_sample.At, now.At).TotalSeconds, double.Epsilon);
+            _pacedRate = (long)Math.Clamp(
+                WriteRateFactor * (now.Bytes - _sample.Bytes) / seconds, SlowestBytesPerSecond, FastestBytesPerSecond);
+            _sample = now;
+            Change(pacedFlushes: 0, waiters: 0);
+        }
+    }
+
+    private void Change(int pacedFlushes, int waiters)
+    {
+        lock (_gate)
+        {
+            (_pacedFlushes, _waiters) = (_pacedFlushes + pacedFlushes, _waiters + waiters);
+            long rate = _pacedFlushes > 0 && _waiters == 0 ? _pacedRate : FastestBytesPerSecond;
+            if (rate != BytesPerSecond && _limiter != 0)
+            {
+                (BytesPerSecond, Lifts) = (rate, Lifts + (rate == FastestBytesPerSecond ? 1 : 0));
+                _setRate(*(nint*)_limiter, rate); // the C API's handle begins with a shared pointer to the limiter
+            }
+        }
+    }
+
+    private sealed class Scope : IDisposable
+    {
+        private readonly (FlushPace Pace, int PacedFlushes, int Waiters) _change;
+
+        public Scope(FlushPace pace, int pacedFlushes, int waiters)
+        {
+            _change = (pace, pacedFlushes, waiters);
+            pace.Change(pacedFlushes, waiters);
+        }
+
+        public void Dispose() => _change.Pace.Change(-_change.PacedFlushes, -_change.Waiters);
+    }
+}
