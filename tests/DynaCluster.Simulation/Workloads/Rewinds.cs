@@ -71,6 +71,11 @@ public sealed class Rewinds
             await TransactAsync(pair, key => rows[key]);
         }));
         ILookup<RowKey, ulong> times = ReadCommitTimes();
+        for (; rows.Keys.Any(key => times[key].Count() < 2); times = ReadCommitTimes())
+        {
+            await _connection.PauseShortlyAsync(); // a write may be acknowledged before any replica has applied it
+        }
+
         long[] edges = [.. Random.GetItems([.. rows.Keys], 2)
             .Select(key => HybridTime.Milliseconds(times[key].Last())).Order()];
         RewindJob window = new() { FromMs = edges[0], ToMs = edges[1] + 1 };
