@@ -227,9 +227,9 @@ internal sealed class Evaluation(PartitionState state, GroupClock time, Random r
     }
 
     /// <summary>Whether an item may have changed since it was read.</summary>
-    /// <param name="tag">The applied index when the read began.</param>
+    /// <param name="tag">A log index up to which the read has seen all entries, which may still be unapplied.</param>
     public bool HasItemChanged(ReadOnlySpan<byte> key, long tag)
-        => _staged.TryFind(ColumnFamily.Items, key, out _) || Epoch().Overlay.TryGetItem(key, out _)
+        => _staged.TryFind(ColumnFamily.Items, key, out _) || Epoch().Overlay.ChangesItemAfter(key, tag)
             || !Epoch().RecentChanges.IsCurrent(key, tag);
 
     /// <summary>The newest value of a key that is not an item.</summary>

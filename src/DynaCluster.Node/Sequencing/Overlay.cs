@@ -40,6 +40,12 @@ internal sealed class Overlay
         return found;
     }
 
+    /// <summary>Whether an effect in flight writes the item, in an entry after this log index.</summary>
+    public bool ChangesItemAfter(ReadOnlySpan<byte> key, long index)
+        => _families[(int)ColumnFamily.Items].GetAlternateLookup<ReadOnlySpan<byte>>()
+                .TryGetValue(key, out OverlayValue entry)
+            && (entry.Batch.Position == default || entry.Batch.Position.Index > index);
+
     /// <param name="header">The item's header, if the value is an item.</param>
     public void Set(
         ColumnFamily family,

@@ -15,7 +15,7 @@ namespace DynaCluster.Node.Transactions;
 
 /// <summary>
 /// Reads several items of this group as of all earlier writes, including those in flight. Changes nothing, and responds
-/// once everything that it read is applied.
+/// once everything that it read is committed and certain to apply.
 /// </summary>
 internal sealed class TransactRead(TransactReadRequest request) : GroupWrite<TransactReadResponse>
 {

@@ -2,6 +2,7 @@ using DynaCluster.Consensus;
 using DynaCluster.Model;
 using DynaCluster.Node.Items;
 using DynaCluster.Node.Sequencing;
+using DynaCluster.Node.Transactions;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Entries;
 using DynaCluster.Tests.Node.Items;
@@ -40,6 +41,27 @@ public sealed class EarlyAcknowledgementTests
         Assert.True(await ReplicateAsync(bed, rejected));
         Assert.Equal(RequestFate.Refused, (await rejected).Error.Fate);
     });
+
+    [Fact]
+    public void A_transactional_read_reports_only_the_changes_since_its_previous_round()
+        => SequencerBed.RunLeading(async bed =>
+        {
+            async Task<TransactReadResponse> ReadAsync(long seen)
+            {
+                Target target = NodeItems.Target(bed.Definition, 1);
+                ByteString key = ByteString.CopyFrom(NodeItems.StorageKey(bed.Definition, s_key));
+                Task<TransactReadResponse> read = bed.Sequencer.SubmitAsync(
+                    new TransactRead(new() { Seen = seen, Items = { new GetRequest { Target = target, Key = key } } }));
+                Assert.True(await ReplicateAsync(bed, read));
+                return await read;
+            }
+
+            Assert.True(await ReplicateAsync(bed, bed.PutAsync(s_key)));
+            long seen = (await ReadAsync(seen: 0)).Seen;
+            Assert.False((await ReadAsync(seen)).Changed);
+            Assert.True(await ReplicateAsync(bed, bed.DeleteAsync(s_key)));
+            Assert.True((await ReadAsync(seen)).Changed);
+        });
 
     [Fact]
     public void HazardL13_A_schema_responds_only_after_it_is_applied() => SequencerBed.RunLeading(async bed =>
