@@ -13,6 +13,7 @@ namespace DynaCluster.Consensus.Links;
 internal sealed class DirectPeer(LinkGreeting own, ChannelTls? tls, RaftLoop loop, PeerConnect connectGrpc)
 {
     private bool _wasRejected;
+    private bool _wasCutShort;
 
     /// <inheritdoc cref="PeerConnect"/>
     public async Task<PeerConnection> ConnectAsync(NodeAddress address, CancellationToken token)
@@ -37,6 +38,14 @@ internal sealed class DirectPeer(LinkGreeting own, ChannelTls? tls, RaftLoop loo
             // The stream works, or will report the failure itself.
         }
 
+        // A peer that was paused may have left the attempt little time. Only a second timeout means that it is in vain.
+        _wasCutShort = stream.OffersDirectLink && token.IsCancellationRequested && !_wasCutShort;
+        if (_wasCutShort)
+        {
+            stream.Abort();
+            token.ThrowIfCancellationRequested();
+        }
+
         return stream;
     }
 
@@ -55,7 +64,7 @@ internal sealed class DirectPeer(LinkGreeting own, ChannelTls? tls, RaftLoop loo
             await own.WriteAsync(stream, token);
             if (await LinkGreeting.ReadAsync(stream, token) is var peer && peer.Cluster == own.Cluster)
             {
-                _wasRejected = false;
+                _wasRejected = _wasCutShort = false;
                 return DirectMessages.Open(peer.Node, loop, socket, stream, retained: null);
             }
         }

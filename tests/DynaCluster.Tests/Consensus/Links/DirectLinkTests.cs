@@ -79,6 +79,28 @@ public sealed class DirectLinkTests : IAsyncDisposable
         Assert.Equal((3, true), (calls, connection.Loop is not null));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_link_stays_on_gRPC_only_after_two_direct_attempts_have_run_out_of_time(bool isLateAgain)
+    {
+        int calls = 0;
+        _gate = (call, next) => Interlocked.Increment(ref calls) == 1 ? Task.CompletedTask : next(call);
+        NodeAddress node = await ListenAsync();
+        PeerConnect grpc = new GrpcPeers(s_caller.Cluster, 1, null, new(s_caller.Run, static _ => false)).ConnectAsync;
+        using CancellationTokenSource first = new(), second = new();
+        DirectPeer peer = new(s_caller, null, RaftLoop.For(0)!, async (address, token) =>
+        {
+            PeerConnection stream = await grpc(address, Token);
+            await (token == second.Token && isLateAgain ? second : first).CancelAsync();
+            return stream;
+        });
+        await Assert.ThrowsAsync<OperationCanceledException>(() => peer.ConnectAsync(node, first.Token));
+        PeerConnection connection = await peer.ConnectAsync(node, second.Token);
+        connection.Abort();
+        Assert.Equal(isLateAgain, connection.Loop is null);
+    }
+
     [Fact]
     public async Task HazardL8_A_link_needs_the_cluster_and_a_run_that_the_gate_admits()
     {
