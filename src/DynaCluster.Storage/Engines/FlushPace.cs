@@ -26,8 +26,10 @@ public sealed unsafe class FlushPace : IDisposable
     /// <summary>RocksDB's default: one in this many periods serves compactions before flushes.</summary>
     private const int Fairness = 10;
 
-    /// <summary>GenericRateLimiter::SetBytesPerSecond, which the C API lacks.</summary>
-    private const string SetRateSymbol = "_ZN7rocksdb18GenericRateLimiter17SetBytesPerSecondEl";
+    /// <summary>GenericRateLimiter::SetBytesPerSecond, which the C API lacks. The last letter names its parameter's
+    /// type, which is long long on macOS.</summary>
+    private static readonly string s_setRateSymbol =
+        "_ZN7rocksdb18GenericRateLimiter17SetBytesPerSecondE" + (OperatingSystem.IsMacOS() ? "x" : "l");
 
     private readonly Lock _gate = new();
     private readonly TimeProvider _time;
@@ -42,7 +44,7 @@ public sealed unsafe class FlushPace : IDisposable
     internal FlushPace(TimeProvider time)
     {
         (_time, _sample) = (time, (time.GetTimestamp(), 0));
-        if (NativeLibrary.TryGetExport(RocksLibrary.Load(), SetRateSymbol, out nint setRate))
+        if (NativeLibrary.TryGetExport(RocksLibrary.Load(), s_setRateSymbol, out nint setRate))
         {
             _setRate = (delegate* unmanaged<nint, long, void>)setRate;
             _limiter = RocksNative.rocksdb_ratelimiter_create(FastestBytesPerSecond, PeriodMicroseconds, Fairness);

@@ -196,6 +196,9 @@ internal static unsafe partial class RocksNative
     public static partial void rocksdb_ratelimiter_destroy(nint limiter);
 
     [LibraryImport(Library)]
+    public static partial void rocksdb_options_set_delayed_write_rate(nint options, ulong value);
+
+    [LibraryImport(Library)]
     public static partial void rocksdb_options_set_ratelimiter(nint options, nint limiter);
 
     [LibraryImport(Library)]

@@ -45,6 +45,10 @@ internal static class RocksTuning
     private const int Level0FilesBeforeStop = 48;
     private const int WriteBuffersMax = 6;
 
+    /// <summary>RocksDB's default for a store that is far behind. With a rate limiter, it would take that one's rate.
+    /// </summary>
+    private const ulong SlowdownBytesPerSecond = 16 * 1024 * 1024;
+
     /// <summary>RocksDB slows writes down at 64 GiB.</summary>
     private const double DebtBytesBeforePressure = 8L << 30;
     private const double DebtBytesAtFullPressure = 48L << 30;
@@ -91,6 +95,7 @@ internal static class RocksTuning
         rocksdb_options_set_bytes_per_sync(options, SyncBytes);
         rocksdb_options_set_writable_file_max_buffer_size(options, SyncBytes);
         resources.Pace.ApplyTo(options);
+        rocksdb_options_set_delayed_write_rate(options, SlowdownBytesPerSecond);
         rocksdb_options_set_info_log_level(options, Warnings);
         rocksdb_options_set_keep_log_file_num(options, 2);
         rocksdb_options_set_max_log_file_size(options, LogFileBytesMax);

@@ -17,7 +17,11 @@ public sealed class FlushPaceTests : IDisposable
     private readonly TemporaryFolder _folder = new();
     private readonly RocksResources _resources;
 
-    public FlushPaceTests() => _resources = new(8 * Mebibyte, 128 * Mebibyte, time: _time);
+    public FlushPaceTests()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "RocksDB's library for Windows cannot change a limit.");
+        _resources = new(8 * Mebibyte, 128 * Mebibyte, time: _time);
+    }
 
     private FlushPace Pace => _resources.Pace;
 
@@ -85,6 +89,14 @@ public sealed class FlushPaceTests : IDisposable
         };
         wait();
         Assert.Equal(lifts + 1, Pace.Lifts);
+    }
+
+    [Fact]
+    public void The_limiter_does_not_replace_the_slowdown_of_a_store_that_is_behind()
+    {
+        using PartitionState state = OpenFilledState();
+        string options = Directory.GetFiles(_folder["group"], "OPTIONS-*", SearchOption.AllDirectories).Max()!;
+        Assert.Contains($"  delayed_write_rate={16 * Mebibyte}", File.ReadAllLines(options));
     }
 
     public void Dispose()
