@@ -12,16 +12,18 @@ public static class LinkMetricList
 
     public static MetricDefinition GrpcLinks { get; } = new(
         Gauge, "dynacluster.raft.grpc_links", "{link}",
-        "Nodes to which it sends them over gRPC, which takes more CPU time: older versions, other systems than Linux, "
-            + "and nodes behind a proxy that passes only HTTP or TLS.");
+        "Nodes to which this one sends Raft's frames over gRPC, which takes more CPU time: older versions, other "
+            + "systems than Linux, and nodes behind a proxy that passes only HTTP or TLS.");
 
     public static MetricDefinition LongestRound { get; } = new(
         Gauge, "dynacluster.raft.longest_round", "s",
-        "The longest time in the last one to two minutes for which a thread of those links was too busy to read.");
+        "The longest time in the last one to two minutes for which a thread of Raft's direct links was too busy to "
+            + "read. Values that stay above 0.1 s mean that the node is short of processors.");
 
     public static MetricDefinition BlockedLoops { get; } = new(
         Counter, "dynacluster.raft.blocked_loops", "{thread}",
-        "Such threads that were replaced, because they had waited for the disk or a processor for over 25 ms.")
+        "Threads of Raft's direct links that were replaced, because they had waited for a store or a processor for "
+            + "over 25 ms. A few are harmless. Syncs of the log do not count, because they have their own thread.")
     {
         IsObserved = true,
     };

@@ -433,8 +433,8 @@ public static class MetricList
 
     public static MetricDefinition FramesRefused { get; } = AddObserved(new(
         Counter, "dynacluster.links.frames.refused", "{frame}",
-        "Frames that this node rejected, and responses that did not match their request. Causes include a node "
-            + "of another cluster, a replaced replica and a faulty link."));
+        "Frames that this node rejected, and responses that did not match their request. It rises briefly at restarts "
+            + "and splits. A steady rise means a node of another cluster, a replaced replica or a faulty link."));
 
     public static MetricDefinition RepliesDropped { get; } = AddObserved(new(
         Counter, "dynacluster.links.replies.dropped", "{frame}",
