@@ -238,13 +238,15 @@ Option<double> bar = new("--bar")
     Description = "Maximum CPU time per operation, as a multiple of the other build's (median of the pairs).",
     DefaultValueFactory = _ => 1.05,
 };
-string[] allWorkloads = ["put", "get", "strong-get", "forward", "query", "scan", "transact"];
+string[] usualWorkloads = ["put", "get", "strong-get", "forward", "query", "scan"];
 Option<string[]> workloads = Several(
-    "--workloads", $"Workloads to run: {string.Join(", ", allWorkloads)}.", allWorkloads);
+    "--workloads",
+    $"Workloads to run: {string.Join(", ", usualWorkloads)}, or transact, which the oldest builds reject.",
+    usualWorkloads);
 Command builds = new("builds", """
     Compare the CPU time per operation of this build and another build, in alternating runs on three-node clusters.
     A pair is two runs of each build. A workload takes (4 x pairs + 8 to 24) x seconds; with the default options,
-    all seven workloads take 9 to 14 minutes.
+    the six usual workloads take 8 to 12 minutes.
     """)
 {
     other, groupCount, buildPairs, buildSeconds, workloads, bar,
