@@ -13,11 +13,16 @@ public sealed class GroupLogBed : IAsyncDisposable
 
     public static readonly ReplicaIdentity Identity = new(new Guid(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11), 3, Replica);
 
-    private GroupLogBed(MemoryLogStore store, RecordingState state, TimeProvider time)
+    private GroupLogBed(MemoryLogStore store, RecordingState state, TimeProvider time, bool usesLoops)
     {
         Store = store;
         State = state;
-        Node = new NodeLog(store, (message, cause) => Fatal.Add((message, cause))) { Time = time, DiskReads = Disk };
+        Node = new NodeLog(store, (message, cause) => Fatal.Add((message, cause)))
+        {
+            Time = time,
+            DiskReads = Disk,
+            UsesLoops = usesLoops,
+        };
     }
 
     internal ManualDisk Disk { get; } = new();
@@ -34,10 +39,10 @@ public sealed class GroupLogBed : IAsyncDisposable
 
     public static async Task<GroupLogBed> OpenAsync(
         MemoryLogStore? store = null, RecordingState? state = null, Membership? founding = null,
-        TimeProvider? time = null)
+        TimeProvider? time = null, bool usesLoops = false)
     {
         GroupLogBed bed = new(
-            store ?? new MemoryLogStore(), state ?? new RecordingState(), time ?? TimeProvider.System);
+            store ?? new MemoryLogStore(), state ?? new RecordingState(), time ?? TimeProvider.System, usesLoops);
         ValueTask<GroupLog> opening = GroupLog.OpenAsync(
             bed.Node, Identity, founding ?? new Membership(Replica), bed.State);
         await bed.Node.CommitOnceAsync();

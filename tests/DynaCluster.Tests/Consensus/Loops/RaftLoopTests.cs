@@ -1,6 +1,8 @@
 using DynaCluster.Consensus.Loops;
+using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Tests.Consensus.Links;
+using DynaCluster.Tests.Consensus.Logs;
 
 namespace DynaCluster.Tests.Consensus.Loops;
 
@@ -38,6 +40,22 @@ public sealed class RaftLoopTests
         Assert.True(_loop.Watchdog.Replacements > 0 && _loop.Watchdog.LongestRound.TotalMilliseconds >= 20);
         stall.Set();
         Assert.True(await blocked);
+    }
+
+    /// <summary>It takes several entries, because a loop that is behind sends small ones to the pool too.</summary>
+    [Fact]
+    public async Task HazardL9_A_large_entry_is_not_applied_on_the_loop()
+    {
+        List<bool> wasOnLoop = [];
+        await using GroupLogBed bed = await GroupLogBed.OpenAsync(usesLoops: true);
+        long term = await bed.LeadAsync();
+        bed.State.Applying = () => wasOnLoop.Add(RaftLoop.IsCurrent);
+        for (long last = 0; last < 10; last++)
+        {
+            await bed.AppliedAsync(await bed.AppendAsync(term, count: 1, Limits.LoopWorkBytesMax + 1, after: last));
+        }
+
+        Assert.Equal(Enumerable.Repeat(false, 10), wasOnLoop);
     }
 
     [Fact]
