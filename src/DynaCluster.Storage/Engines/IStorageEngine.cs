@@ -54,7 +54,7 @@ public interface IStorageEngine : IDisposable
     void Flush();
 
     /// <summary>Controls the speed of flushes; null if the engine has no such control.</summary>
-    FlushPace? Pace => null;
+    BackgroundPace? Pace => null;
 
     /// <summary>The flushed value of a key, which is the one that would survive a crash now, or null.</summary>
     byte[]? GetFlushed(ColumnFamily family, ReadOnlySpan<byte> key);

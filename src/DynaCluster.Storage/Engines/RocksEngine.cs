@@ -69,7 +69,7 @@ public sealed unsafe class RocksEngine : IStorageEngine
     public bool HasManyDeletions
         => RocksTuning.AreManyDeletions(Interlocked.Read(ref _unflushedDeletions), Interlocked.Read(ref _flushedKeys));
 
-    public FlushPace Pace => Resources.Pace;
+    public BackgroundPace Pace => Resources.Pace;
 
     public long SkippedTombstones => Reclamation.SkippedTotal;
 

@@ -23,7 +23,7 @@ public sealed class RocksResources : IDisposable
         Keys = keys ?? NodeKeys.None;
         RocksLibrary.Register();
         GlibcMemory.Configure(); // the server has done so already, but other programs have not
-        Pace = new FlushPace(time ?? TimeProvider.System);
+        Pace = new BackgroundPace(time ?? TimeProvider.System);
         CacheBytes = cacheBytes;
         WriteBufferBytes = writeBufferBytes;
         Cache = RocksNative.rocksdb_cache_create_lru((nuint)cacheBytes);
@@ -48,7 +48,7 @@ public sealed class RocksResources : IDisposable
 
     internal long BaseLevelBytes => Disk.Share(RocksTuning.BaseLevelBytes);
 
-    internal FlushPace Pace { get; }
+    internal BackgroundPace Pace { get; }
 
     internal nint Cache { get; }
 

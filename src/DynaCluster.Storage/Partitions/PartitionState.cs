@@ -234,7 +234,7 @@ public sealed partial class PartitionState : IDisposable
         FlushEngine();
     }
 
-    /// <inheritdoc cref="FlushPace.Hurry"/>
+    /// <inheritdoc cref="BackgroundPace.Hurry"/>
     internal IDisposable? HurryFlushes() => _engine.Pace?.Hurry();
 
     private void FlushEngine()

@@ -7,7 +7,7 @@ namespace DynaCluster.Storage.Engines;
 /// next syncs, and delay them. The limit applies to all stores of the process, and also to the compactions that run
 /// during such a flush. Thread-safe.
 /// </summary>
-public sealed unsafe class FlushPace : IDisposable
+public sealed unsafe class BackgroundPace : IDisposable
 {
     internal const long SlowestBytesPerSecond = 32 * 1024 * 1024;
 
@@ -41,7 +41,7 @@ public sealed unsafe class FlushPace : IDisposable
     private int _pacedFlushes;
     private int _waiters;
 
-    internal FlushPace(TimeProvider time)
+    internal BackgroundPace(TimeProvider time)
     {
         (_time, _sample) = (time, (time.GetTimestamp(), 0));
         if (NativeLibrary.TryGetExport(RocksLibrary.Load(), s_setRateSymbol, out nint setRate))
@@ -119,9 +119,9 @@ public sealed unsafe class FlushPace : IDisposable
 
     private sealed class Scope : IDisposable
     {
-        private readonly (FlushPace Pace, int PacedFlushes, int Waiters) _change;
+        private readonly (BackgroundPace Pace, int PacedFlushes, int Waiters) _change;
 
-        public Scope(FlushPace pace, int pacedFlushes, int waiters)
+        public Scope(BackgroundPace pace, int pacedFlushes, int waiters)
         {
             _change = (pace, pacedFlushes, waiters);
             pace.Change(pacedFlushes, waiters);

@@ -9,7 +9,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace DynaCluster.Tests.Storage.Engines;
 
-public sealed class FlushPaceTests : IDisposable
+public sealed class BackgroundPaceTests : IDisposable
 {
     private const int Mebibyte = 1024 * 1024;
 
@@ -17,23 +17,23 @@ public sealed class FlushPaceTests : IDisposable
     private readonly TemporaryFolder _folder = new();
     private readonly RocksResources _resources;
 
-    public FlushPaceTests()
+    public BackgroundPaceTests()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "RocksDB's library for Windows cannot change a limit.");
         _resources = new(8 * Mebibyte, 128 * Mebibyte, time: _time);
     }
 
-    private FlushPace Pace => _resources.Pace;
+    private BackgroundPace Pace => _resources.Pace;
 
     [Fact]
     public void The_limit_holds_only_during_a_slow_flush()
     {
         using (Pace.Slow())
         {
-            Assert.Equal(FlushPace.SlowestBytesPerSecond, Pace.BytesPerSecond);
+            Assert.Equal(BackgroundPace.SlowestBytesPerSecond, Pace.BytesPerSecond);
         }
 
-        Assert.Equal(FlushPace.FastestBytesPerSecond, Pace.BytesPerSecond);
+        Assert.Equal(BackgroundPace.FastestBytesPerSecond, Pace.BytesPerSecond);
     }
 
     [Fact]
@@ -41,20 +41,20 @@ public sealed class FlushPaceTests : IDisposable
     {
         IDisposable hurry = Pace.Hurry();
         using IDisposable slow = Pace.Slow();
-        Assert.Equal(FlushPace.FastestBytesPerSecond, Pace.BytesPerSecond);
+        Assert.Equal(BackgroundPace.FastestBytesPerSecond, Pace.BytesPerSecond);
         hurry.Dispose();
-        Assert.Equal(FlushPace.SlowestBytesPerSecond, Pace.BytesPerSecond);
+        Assert.Equal(BackgroundPace.SlowestBytesPerSecond, Pace.BytesPerSecond);
     }
 
     [Theory]
-    [InlineData(1_000, FlushPace.SlowestBytesPerSecond)]
-    [InlineData(125, FlushPace.WriteRateFactor * 8 * FlushPace.SampleBytes)]
-    [InlineData(0, FlushPace.FastestBytesPerSecond)]
+    [InlineData(1_000, BackgroundPace.SlowestBytesPerSecond)]
+    [InlineData(125, BackgroundPace.WriteRateFactor * 8 * BackgroundPace.SampleBytes)]
+    [InlineData(0, BackgroundPace.FastestBytesPerSecond)]
     public void A_running_flush_follows_the_rate_of_writes(int millisecondsPerSample, long expected)
     {
         using IDisposable slow = Pace.Slow();
         _time.Advance(TimeSpan.FromMilliseconds(millisecondsPerSample));
-        Pace.NoteWritten(FlushPace.SampleBytes);
+        Pace.NoteWritten(BackgroundPace.SampleBytes);
         Assert.Equal(expected, Pace.BytesPerSecond);
     }
 
