@@ -63,7 +63,8 @@ public sealed class FolderTests
             "Logging", "Options", "Folders", "Security", "Browser", "Listeners", "Inspection", "Composition", "Salvage",
             Root,
         ],
-        ["DynaCluster.Cli"] = ["Security", "Setup", "Lab", "Views", "Doctor", "Moving", "Triggers", "Commands", Root],
+        ["DynaCluster.Cli"] =
+            ["Security", "Setup", "Lab", "Views", "Doctor", "Moving", "Bench", "Triggers", "Commands", Root],
     };
 
     [Fact]
