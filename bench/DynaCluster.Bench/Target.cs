@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using DynaCluster.Cli.Bench;
 using DynaCluster.Processes;
 using DynaCluster.Protocol.Security;
 
@@ -55,6 +56,13 @@ internal sealed class Target : IAsyncDisposable
             AuthorityFile is { } file ? Authorities.Read(file).CreatePolicy() : null;
         return new(Key is null ? sockets : new RequestSigner(Key, sockets));
     }
+
+    /// <summary>For the generator of dyna bench.</summary>
+    public LoadTarget ForLoad() => new([.. Endpoints.Select(static endpoint => new Uri(endpoint))])
+    {
+        Credentials = () => Key ?? LoadTarget.Placeholder,
+        Trusted = AuthorityFile is { } file ? Authorities.Read(file) : null,
+    };
 
     public ValueTask DisposeAsync() => _end();
 

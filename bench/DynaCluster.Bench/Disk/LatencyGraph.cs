@@ -1,10 +1,11 @@
 using System.Globalization;
 using System.Text;
 using DynaCluster.Bench.Clusters;
+using DynaCluster.Cli.Bench;
 
 namespace DynaCluster.Bench.Disk;
 
-internal sealed record LatencyCurve(string Name, IReadOnlyList<LoadReport> Points);
+internal sealed record LatencyCurve(string Name, IReadOnlyList<StepResult> Points);
 
 /// <summary>Plots latency against throughput, with one panel for each workload.</summary>
 internal static class LatencyGraph
@@ -68,7 +69,7 @@ internal static class LatencyGraph
         foreach (double percentile in (double[])[0.5, 0.99])
         {
             (double X, double Y)[] points = [.. curve.Points.Select(
-                point => (point.PerSecond / right * PlotWidth, Y(LoadReport.At(point.All, percentile))))];
+                point => (point.PerSecond / right * PlotWidth, Y(point.Latency.At(percentile))))];
             svg.Append("<polyline class=\"range\" fill=\"none\" points=\"")
                 .AppendJoin(' ', points.Select(static at => FormattableString.Invariant($"{at.X:F1},{at.Y:F1}")))
                 .AppendLine("\"/>");

@@ -1,4 +1,5 @@
 using DynaCluster.Bench.Clusters;
+using DynaCluster.Cli.Bench;
 
 namespace DynaCluster.Bench.Disk;
 
@@ -15,18 +16,18 @@ internal sealed class SlowDiskComparison(int pairs, int seconds, long items)
     {
         using SlowDisk disk = new();
         await using Target ours = await Target.StartOursAsync(disk.Prefix, ["--memory", "512MiB"]);
-        await UserTable.FillAsync(ours, items);
+        LoadTable table = await UserTable.FillAsync(ours, items);
         bool met = true;
-        foreach (UserOperation operation in (UserOperation[])[UserOperation.Get, UserOperation.Put])
+        foreach (LoadOperation operation in (LoadOperation[])[LoadOperation.Get, LoadOperation.Put])
         {
-            await MeasureAsync(ours, operation, "warm-up");
+            await MeasureAsync(table, operation, "warm-up");
             List<(double Throughput, double Latency)> ratios = [];
             for (int pair = 0; pair < pairs; pair++)
             {
-                (double, double)? before = pair % 2 == 0 ? await MeasureAsync(ours, operation, "fast") : null;
+                (double, double)? before = pair % 2 == 0 ? await MeasureAsync(table, operation, "fast") : null;
                 (double rate, double p50) =
-                    await disk.WhileSlowAsync(ours, () => MeasureAsync(ours, operation, "slow"));
-                (double fastRate, double fastP50) = before ?? await MeasureAsync(ours, operation, "fast");
+                    await disk.WhileSlowAsync(ours, () => MeasureAsync(table, operation, "slow"));
+                (double fastRate, double fastP50) = before ?? await MeasureAsync(table, operation, "fast");
                 ratios.Add((rate / fastRate, p50 / fastP50));
             }
 
@@ -42,19 +43,22 @@ internal sealed class SlowDiskComparison(int pairs, int seconds, long items)
     }
 
     /// <returns>The throughput of 64 clients with uniform keys, and the p50 of a few cached keys meanwhile.</returns>
-    private async Task<(double Rate, double P50)> MeasureAsync(Target ours, UserOperation operation, string disk)
+    private async Task<(double Rate, double P50)> MeasureAsync(LoadTable table, LoadOperation operation, string disk)
     {
-        LoadPlan uncached = new(random => (operation, random.NextInt64(items))) { Seconds = seconds };
-        LoadPlan cached = new(static random => (UserOperation.Get, random.Next(CachedKeys)), Connections: 16)
+        LoadStep uncached = new(new LoadMix((operation, 1)), Rate: 0, TimeSpan.FromSeconds(seconds))
         {
-            Rate = CachedRate,
-            Seconds = seconds,
+            Connections = 64,
         };
-        LoadReport[] reports =
-            await Task.WhenAll(LoadGenerator.RunAsync(ours, uncached), LoadGenerator.RunAsync(ours, cached));
+        LoadStep cached = uncached with
+        {
+            Mix = new LoadMix((LoadOperation.Get, 1)) { Keys = CachedKeys },
+            Rate = CachedRate,
+            Connections = 16,
+        };
+        StepResult[] results = await Task.WhenAll(table.MeasureAsync(uncached), table.MeasureAsync(cached));
         Console.WriteLine(
-            $"      {operation}Item, {disk}: {reports[0].PerSecond:F0}/s, p50 {reports[0].P50:F2} ms, "
-            + $"p99 {reports[0].P99:F2} ms; cached keys: p50 {reports[1].P50:F2} ms");
-        return (reports[0].PerSecond, reports[1].P50);
+            $"      {operation}Item, {disk}: {results[0].PerSecond:F0}/s, p50 {results[0].Latency.P50:F2} ms, "
+            + $"p99 {results[0].Latency.P99:F2} ms; cached keys: p50 {results[1].Latency.P50:F2} ms");
+        return (results[0].PerSecond, results[1].Latency.P50);
     }
 }
