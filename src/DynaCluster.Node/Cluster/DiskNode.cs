@@ -70,7 +70,8 @@ public sealed class DiskNode
         _reads = ReadPool.For(Environment.ProcessorCount, settings.Memory.HeapBytes);
         LargeReads = ReadPool.ForLargeReads(Environment.ProcessorCount, settings.Memory.HeapBytes);
         Memory = MemoryBudget.OfProcess(settings.Memory.HeapBytes, time);
-        _resources = opened.AddDisposable(RocksResources.For(settings.Memory, _shares, settings.Keys));
+        _resources = opened.AddDisposable(
+            RocksResources.For(settings.Memory, _shares, settings.Keys, settings.Descriptors));
         _caches = opened.AddDisposable(new CacheShares(_resources, settings.CachesRows, settings.Random));
         _store = opened.AddDisposable(
             SegmentLogStore.Open(Path.Combine(folder, "raftlog"), sync: true, _shares.LogSegmentBytes, settings.Keys));
@@ -172,6 +173,8 @@ public sealed class DiskNode
             LargeReads = LargeReads,
             Flushing = _shares.Flushing,
         });
+        _member.Components.Start(new StoreTuner(
+            _resources, () => cluster.Own.Activity, new(_reserve, _reads, _settings.Time, _member.Failed)));
         Observe(host.Metrics); // the host ends these gauges before the stores are closed
         return host;
     }
@@ -219,6 +222,9 @@ public sealed class DiskNode
         {
             meter.Observe(MetricList.CacheUsed, () => _resources.CacheUsedBytes);
             meter.Observe(MetricList.CacheLimit, () => _resources.CacheBytes);
+            meter.Observe(StorageMetricList.TableFiles, () => _resources.TableFiles);
+            meter.Observe(StorageMetricList.OpenTableFilesLimit, () => _resources.OpenTableFilesMax);
+            meter.Observe(StorageMetricList.CompactionPace, () => _resources.PacedBytesPerSecond);
             meter.Observe(MetricList.DiskReadsWaiting, () => _reads.Waiting);
             meter.Observe(MetricList.DiskReadsRunning, () => _reads.Running);
             meter.Observe(MetricList.DiskFree, () => _reserve.FreeBytes);

@@ -89,6 +89,8 @@ public sealed record DiskNodeSettings
 
     public required MemoryShares Memory { get; init; }
 
+    public DescriptorShares Descriptors { get; init; } = DescriptorShares.Ample;
+
     /// <summary>Whether a part of the block cache's memory holds decrypted rows.</summary>
     public bool CachesRows { get; init; } = true;
 

@@ -30,6 +30,7 @@ using DynaCluster.Routing.Caching;
 using DynaCluster.Routing.Items;
 using DynaCluster.Server.Folders;
 using DynaCluster.Server.Logging;
+using DynaCluster.Server.Listeners;
 using DynaCluster.Server.Options;
 using DynaCluster.Server.Security;
 using DynaCluster.Storage.Disks;
@@ -85,6 +86,7 @@ public static class Roles
                 ? ""
                 : NodeAddresses.Format(options.Host, options.Port),
             Memory = ProcessMemory.Divide(options.MemoryBytes, options.CacheBytes ?? 0),
+            Descriptors = new DescriptorShares(OpenFileLimit.Read()),
             CachesRows = options.CachesRows,
             Groups = GroupSettingsOf(options, kinesis),
             Elasticity = options.Elasticity,

@@ -3,22 +3,34 @@ using System.Runtime.InteropServices;
 namespace DynaCluster.Storage.Engines;
 
 /// <summary>
-/// Spreads a flush for which nothing waits over time. Written at once, its data would reach the disk ahead of the log's
-/// next syncs, and delay them. The limit applies to all stores of the process, and also to the compactions that run
-/// during such a flush. Thread-safe.
+/// Spreads compactions, and flushes for which nothing waits, over time. At full speed they would take the processors
+/// from requests, and their data would reach the disk ahead of the log's next syncs. One limit applies to all stores of
+/// the process, and serves flushes first. Thread-safe.
 /// </summary>
 public sealed unsafe class BackgroundPace : IDisposable
 {
     internal const long SlowestBytesPerSecond = 32 * 1024 * 1024;
 
+    internal const long SlowestCompactionBytesPerSecond = 8 * 1024 * 1024;
+
+    /// <summary>Compactions get the rate that would repay their debt in this time, on top of what new writes need.
+    /// </summary>
+    internal const int RepaymentSeconds = 300;
+
+    /// <summary>Each further file in a level 0 doubles the rate, so that it is high before writes are slowed down.
+    /// </summary>
+    internal const int Level0FilesBeforeHurry = RocksTuning.Level0FilesBeforeCompaction + 2;
+
     /// <summary>Stands for no limit. RocksDB keeps the unused rest of a period's bytes when the rate falls, so a much
     /// higher rate would let a whole flush pass.</summary>
     internal const long FastestBytesPerSecond = 4L * 1024 * 1024 * 1024;
 
-    /// <summary>A flush is at least this much faster than the writes that fill the next write buffers.</summary>
+    /// <summary>The limit is at least this many times the rate of writes, because compactions rewrite each byte about
+    /// that often in a large store.</summary>
     internal const int WriteRateFactor = 16;
 
-    /// <summary>The rate of writes is measured each time that this much has been written.</summary>
+    /// <summary>The rate of writes is measured each time that this much has been written, and at least once a second.
+    /// </summary>
     internal const long SampleBytes = 1024 * 1024;
 
     private const long PeriodMicroseconds = 2_000;
@@ -37,7 +49,8 @@ public sealed unsafe class BackgroundPace : IDisposable
     private nint _limiter;
     private long _writtenBytes;
     private (long At, long Bytes) _sample;
-    private long _pacedRate = SlowestBytesPerSecond;
+    private double _writeRate;
+    private CompactionDebt? _debt;
     private int _pacedFlushes;
     private int _waiters;
 
@@ -53,6 +66,8 @@ public sealed unsafe class BackgroundPace : IDisposable
 
     /// <summary>The current limit.</summary>
     internal long BytesPerSecond { get; private set; } = FastestBytesPerSecond;
+
+    internal bool IsLimited => BytesPerSecond < FastestBytesPerSecond;
 
     /// <summary>How often the limit was lifted.</summary>
     internal long Lifts { get; private set; }
@@ -75,6 +90,21 @@ public sealed unsafe class BackgroundPace : IDisposable
     /// <summary>Sets the limit until the result is disposed of, unless something waits.</summary>
     internal IDisposable Slow() => new Scope(this, pacedFlushes: 1, waiters: 0);
 
+    /// <param name="debt">Null to let compactions run at full speed.</param>
+    internal void PaceCompactions(CompactionDebt? debt)
+    {
+        lock (_gate)
+        {
+            _debt = debt;
+            if (_time.GetElapsedTime(_sample.At).TotalSeconds >= 1)
+            {
+                SampleWriteRate();
+            }
+
+            Change(pacedFlushes: 0, waiters: 0);
+        }
+    }
+
     /// <summary>Makes a store obey the limit, unless this system's RocksDB cannot change it.</summary>
     internal void ApplyTo(nint options)
     {
@@ -94,13 +124,31 @@ public sealed unsafe class BackgroundPace : IDisposable
 
         lock (_gate)
         {
-            (long At, long Bytes) now = (_time.GetTimestamp(), Volatile.Read(ref _writtenBytes));
-            double seconds = Math.Max(_time.GetElapsedTime(_sample.At, now.At).TotalSeconds, double.Epsilon);
-            _pacedRate = (long)Math.Clamp(
-                WriteRateFactor * (now.Bytes - _sample.Bytes) / seconds, SlowestBytesPerSecond, FastestBytesPerSecond);
-            _sample = now;
+            SampleWriteRate();
             Change(pacedFlushes: 0, waiters: 0);
         }
+    }
+
+    private void SampleWriteRate()
+    {
+        (long At, long Bytes) now = (_time.GetTimestamp(), Volatile.Read(ref _writtenBytes));
+        double seconds = Math.Max(_time.GetElapsedTime(_sample.At, now.At).TotalSeconds, 1e-9);
+        (_writeRate, _sample) = ((now.Bytes - _sample.Bytes) / seconds, now);
+    }
+
+    private double ChooseRate()
+    {
+        double needed = WriteRateFactor * _writeRate;
+        double flushing = _pacedFlushes > 0 ? Math.Max(needed, SlowestBytesPerSecond) : 0;
+        if (_waiters > 0 || _debt?.Pressure > 0 || (_debt is null && flushing == 0))
+        {
+            return FastestBytesPerSecond;
+        }
+
+        return _debt is not { } debt ? flushing : Math.Max(
+            flushing,
+            (Math.Max(needed, SlowestCompactionBytesPerSecond) + ((double)debt.Bytes / RepaymentSeconds))
+                * Math.Pow(2, Math.Max(0, debt.Level0Files - Level0FilesBeforeHurry)));
     }
 
     private void Change(int pacedFlushes, int waiters)
@@ -108,7 +156,7 @@ public sealed unsafe class BackgroundPace : IDisposable
         lock (_gate)
         {
             (_pacedFlushes, _waiters) = (_pacedFlushes + pacedFlushes, _waiters + waiters);
-            long rate = _pacedFlushes > 0 && _waiters == 0 ? _pacedRate : FastestBytesPerSecond;
+            long rate = (long)Math.Min(ChooseRate(), FastestBytesPerSecond);
             if (rate != BytesPerSecond && _limiter != 0)
             {
                 (BytesPerSecond, Lifts) = (rate, Lifts + (rate == FastestBytesPerSecond ? 1 : 0));

@@ -53,7 +53,7 @@ public interface IStorageEngine : IDisposable
     /// <summary>Blocks until everything written so far is durable.</summary>
     void Flush();
 
-    /// <summary>Controls the speed of flushes; null if the engine has no such control.</summary>
+    /// <summary>Controls the speed of flushes and compactions; null if the engine has no such control.</summary>
     BackgroundPace? Pace => null;
 
     /// <summary>The flushed value of a key, which is the one that would survive a crash now, or null.</summary>
@@ -149,4 +149,14 @@ public readonly record struct CursorUse(int ExpectedBytes, bool IsScan)
 
 /// <param name="Bytes">An estimate of the bytes that compactions have yet to rewrite.</param>
 /// <param name="Pressure">0 while the engine keeps up, rising to 1 shortly before it would stall writes.</param>
-public readonly record struct CompactionDebt(long Bytes, double Pressure);
+public readonly record struct CompactionDebt(long Bytes, double Pressure)
+{
+    /// <summary>The most files that a column family has in level 0. A read may have to search all of them.</summary>
+    public long Level0Files { get; init; }
+
+    /// <summary>The debt of two families or stores together.</summary>
+    public CompactionDebt With(CompactionDebt other) => new(Bytes + other.Bytes, Math.Max(Pressure, other.Pressure))
+    {
+        Level0Files = Math.Max(Level0Files, other.Level0Files),
+    };
+}

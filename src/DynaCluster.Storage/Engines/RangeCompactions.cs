@@ -11,6 +11,11 @@ internal sealed unsafe class RangeCompactions(RocksEngine engine) : IDisposable
 
     private readonly nint _options = CreateOptions();
     private readonly nint _thoroughOptions = CreateOptions(ForceOptimized);
+    private long _runningBytes;
+
+    /// <summary>The size of the families that are being compacted as a whole, which RocksDB does not count as debt.
+    /// </summary>
+    public long RunningBytes => Interlocked.Read(ref _runningBytes);
 
     /// <summary>Estimates the bytes that the range occupies in SST files, whether live or deleted.</summary>
     public long SizeOf(DeletedRange range)
@@ -32,7 +37,12 @@ internal sealed unsafe class RangeCompactions(RocksEngine engine) : IDisposable
     }
 
     public void Compact(ColumnFamily family)
-        => RocksNative.rocksdb_compact_range_cf_opt(engine.Handle, engine.Family(family), _options, null, 0, null, 0);
+    {
+        long bytes = engine.FileBytes(family);
+        Interlocked.Add(ref _runningBytes, bytes);
+        RocksNative.rocksdb_compact_range_cf_opt(engine.Handle, engine.Family(family), _options, null, 0, null, 0);
+        Interlocked.Add(ref _runningBytes, -bytes);
+    }
 
     /// <param name="isThorough">Also removes tombstones from files that were only moved to the lowest level.</param>
     public void Compact(DeletedRange range, bool isThorough)

@@ -25,7 +25,6 @@ public sealed unsafe class RocksEngine : IStorageEngine
     private readonly nint _flushedReadOptions;
     private readonly nint _writeOptions;
     private readonly nint _flushOptions;
-    private readonly RangeCompactions _compactions;
     private readonly GapMap _itemGaps;
     private readonly GapMap _indexGaps;
     private long _unflushedBytes;
@@ -38,7 +37,8 @@ public sealed unsafe class RocksEngine : IStorageEngine
     {
         StoreKey? key = create ? StoreKey.Create(folder, resources.Keys) : StoreKey.Open(folder, resources.Keys);
         Cipher = key is null ? null : new StoreCipher(key) { Failing = failure => Failing?.Invoke(failure) };
-        RocksStore store = OpenStore(resources, GroupFolder.StateFolder(folder), create, Cipher, compacts);
+        Files = RocksOpening.Open(resources, GroupFolder.StateFolder(folder), create, Cipher, compacts);
+        RocksStore store = Files.Store;
         Resources = resources;
         _folder = folder;
         _identity = identity;
@@ -54,10 +54,11 @@ public sealed unsafe class RocksEngine : IStorageEngine
         RocksNative.rocksdb_writeoptions_disable_WAL(_writeOptions, 1);
         _flushOptions = RocksNative.rocksdb_flushoptions_create();
         RocksNative.rocksdb_flushoptions_set_wait(_flushOptions, 1);
-        _compactions = new RangeCompactions(this);
-        Reclamation = new Reclamation(this, _compactions, resources.BaseLevelBytes);
+        Compactions = new RangeCompactions(this);
+        Reclamation = new Reclamation(this, Compactions, resources.BaseLevelBytes);
         (_itemGaps, _indexGaps) = (new GapMap(this), new GapMap(this));
         _flushedKeys = EstimateKeys();
+        resources.Stores.Add(this);
     }
 
     public Action<StoreException>? Failing { get; set; }
@@ -83,6 +84,10 @@ public sealed unsafe class RocksEngine : IStorageEngine
     internal RocksResources Resources { get; }
 
     internal Reclamation Reclamation { get; }
+
+    internal RangeCompactions Compactions { get; }
+
+    internal StoreFiles Files { get; }
 
     /// <summary>Opens a group's directory, or creates it if it does not exist.</summary>
     /// <param name="compacts">False for a store that is closed again at once. Closing waits for the threads of running
@@ -176,12 +181,12 @@ public sealed unsafe class RocksEngine : IStorageEngine
     }
 
     public long EstimateBytes(ColumnFamily family, byte[] low, byte[] high)
-        => _compactions.SizeOf(new DeletedRange(family, low, high));
+        => Compactions.SizeOf(new DeletedRange(family, low, high));
 
     public void Compact(ColumnFamily family, CancellationToken closing)
     {
         using CancellationTokenRegistration cancellation = closing.Register(EndCompactions);
-        _compactions.Compact(family);
+        Compactions.Compact(family);
     }
 
     public void NoteDeletedEarlier(IEnumerable<DeletedRange> ranges) => Reclamation.NoteEarlier(ranges);
@@ -236,11 +241,9 @@ public sealed unsafe class RocksEngine : IStorageEngine
         foreach (ColumnFamily family in s_families)
         {
             long bytes = Property(family, "rocksdb.estimate-pending-compaction-bytes");
-            double pressure = RocksTuning.PressureOf(
-                Property(family, "rocksdb.num-files-at-level0"),
-                Property(family, "rocksdb.num-immutable-mem-table"),
-                bytes);
-            debt = new CompactionDebt(debt.Bytes + bytes, Math.Max(debt.Pressure, pressure));
+            long files = Property(family, "rocksdb.num-files-at-level0");
+            double pressure = RocksTuning.PressureOf(files, Property(family, "rocksdb.num-immutable-mem-table"), bytes);
+            debt = debt.With(new CompactionDebt(bytes, pressure) { Level0Files = files });
         }
 
         return debt;
@@ -269,7 +272,7 @@ public sealed unsafe class RocksEngine : IStorageEngine
         ObjectDisposedException.ThrowIf(_disposed, this);
         try
         {
-            RocksVerification.Run(_store, _folder, Cipher, pace);
+            RocksVerification.Run(this, _folder, pace);
         }
         catch (RocksException failure) when (failure.Fault == StoreFault.Damaged)
         {
@@ -310,13 +313,14 @@ public sealed unsafe class RocksEngine : IStorageEngine
         }
 
         Invariant.That(Volatile.Read(ref _openCursors) == 0);
+        Resources.Stores.Remove(this);
         _disposed = true;
         RocksNative.rocksdb_readoptions_destroy(_readOptions);
         RocksNative.rocksdb_readoptions_destroy(_cachedReadOptions);
         RocksNative.rocksdb_readoptions_destroy(_flushedReadOptions);
         RocksNative.rocksdb_writeoptions_destroy(_writeOptions);
         RocksNative.rocksdb_flushoptions_destroy(_flushOptions);
-        _compactions.Dispose();
+        Compactions.Dispose();
         _store.Dispose();
         Cipher?.Dispose();
     }
@@ -362,50 +366,6 @@ public sealed unsafe class RocksEngine : IStorageEngine
     internal void CursorOpened() => Interlocked.Increment(ref _openCursors);
 
     internal void CursorClosed() => Interlocked.Decrement(ref _openCursors);
-
-    internal static string Advice(string reason)
-    {
-        // Checked first, because these errors can also name the file LOCK.
-        if (reason.Contains("No space left", StringComparison.Ordinal)
-            || reason.Contains("Permission denied", StringComparison.Ordinal)
-            || reason.Contains("Read-only file system", StringComparison.Ordinal)
-            || reason.Contains("Too many open files", StringComparison.Ordinal))
-        {
-            return "Free some disk space, or allow this user to write and open files there, then restart the node. "
-                + "No data is lost.";
-        }
-
-        if (reason.Contains("comparator", StringComparison.Ordinal))
-        {
-            return $"Its file {NodeKeys.FileName} is missing or belongs to another store. Put the original file back. "
-                + FolderRefusedException.GroupRemedy;
-        }
-
-        return reason.Contains("LOCK", StringComparison.Ordinal) // the file's name, not "block checksum mismatch"
-            ? "Another process has locked it. Stop that process."
-            : "It is damaged, or a newer version wrote it. " + FolderRefusedException.GroupRemedy;
-    }
-
-    private static RocksStore OpenStore(
-        RocksResources resources, string state, bool create, StoreCipher? cipher, bool compacts)
-    {
-        try
-        {
-            return RocksStore.Open(
-                state,
-                RocksTuning.Store(resources, create),
-                [.. s_families.Select(one => (one.ToString(), RocksTuning.Family(resources, one, cipher, compacts)))]);
-        }
-        catch (RocksException failure)
-        {
-            cipher?.Dispose();
-            throw new FolderRefusedException(
-                $"The state in {state} cannot be opened: {failure.Message} {Advice(failure.Message)}", failure)
-            {
-                Fault = failure.Fault,
-            };
-        }
-    }
 
     private long EstimateKeys() => Property(ColumnFamily.Items, "rocksdb.estimate-num-keys")
         + Property(ColumnFamily.LocalIndex, "rocksdb.estimate-num-keys");

@@ -39,6 +39,12 @@ internal static unsafe partial class RocksNative
     public static partial void rocksdb_options_set_max_open_files(nint options, int value);
 
     [LibraryImport(Library)]
+    public static partial void rocksdb_options_set_table_cache_numshardbits(nint options, int value);
+
+    [LibraryImport(Library)]
+    public static partial void rocksdb_options_set_target_file_size_multiplier(nint options, int value);
+
+    [LibraryImport(Library)]
     public static partial void rocksdb_options_set_max_file_opening_threads(nint options, int value);
 
     [LibraryImport(Library)]

@@ -65,6 +65,30 @@ internal static unsafe partial class RocksNative
         nint* error);
 
     [LibraryImport(Library)]
+    public static partial void rocksdb_set_db_options(nint store, int count, byte** names, byte** values, nint* error);
+
+    [LibraryImport(Library)]
+    public static partial void rocksdb_disable_file_deletions(nint store, nint* error);
+
+    [LibraryImport(Library)]
+    public static partial void rocksdb_enable_file_deletions(nint store, nint* error);
+
+    [LibraryImport(Library)]
+    public static partial nint rocksdb_livefiles(nint store);
+
+    [LibraryImport(Library)]
+    public static partial int rocksdb_livefiles_count(nint files);
+
+    [LibraryImport(Library)]
+    public static partial nint rocksdb_livefiles_name(nint files, int index);
+
+    [LibraryImport(Library)]
+    public static partial nuint rocksdb_livefiles_size(nint files, int index);
+
+    [LibraryImport(Library)]
+    public static partial void rocksdb_livefiles_destroy(nint files);
+
+    [LibraryImport(Library)]
     public static partial void rocksdb_verify_checksum(nint store, nint* error);
 
     [LibraryImport(Library)]
@@ -116,6 +140,10 @@ internal static unsafe partial class RocksNative
 
     [LibraryImport(Library)]
     public static partial void rocksdb_pinnableslice_destroy(nint slice);
+
+    /// <returns>0 if the property exists.</returns>
+    [LibraryImport(Library)]
+    public static partial int rocksdb_property_int_cf(nint store, nint family, byte* name, ulong* value);
 
     [LibraryImport(Library)]
     public static partial nint rocksdb_property_value_cf(nint store, nint family, byte* name);

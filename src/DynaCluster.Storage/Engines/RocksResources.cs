@@ -46,7 +46,26 @@ public sealed class RocksResources : IDisposable
     /// <summary>The shares of the disk that holds the stores.</summary>
     public DiskShares Disk { get; init; } = DiskShares.Ample;
 
+    public DescriptorShares Descriptors { init => Stores = new OpenStores(value); }
+
+    /// <summary>The table files of all stores, counted up to a second ago.</summary>
+    public long TableFiles => Stores.Files;
+
+    /// <summary>Their size.</summary>
+    public long TableFileBytes => Stores.Bytes;
+
+    /// <summary>How many of them may be open.</summary>
+    public long OpenTableFilesMax => Stores.OpenFilesMax;
+
+    /// <summary>The current limit of flushes and compactions; 0 if there is none.</summary>
+    public long PacedBytesPerSecond => Pace.IsLimited ? Pace.BytesPerSecond : 0;
+
+    /// <inheritdoc cref="RocksTuning.FileBytes"/>
+    internal long FileBytes { get => field > 0 ? field : Disk.Share(RocksTuning.FileBytes); init; }
+
     internal long BaseLevelBytes => Disk.Share(RocksTuning.BaseLevelBytes);
+
+    internal OpenStores Stores { get; private init; } = new(DescriptorShares.Ample);
 
     internal BackgroundPace Pace { get; }
 
@@ -65,8 +84,13 @@ public sealed class RocksResources : IDisposable
 
     public long CacheUsedBytes => (long)RocksNative.rocksdb_cache_get_usage(Cache);
 
-    public static RocksResources For(MemoryShares memory, DiskShares? disk = null, NodeKeys? keys = null)
-        => new(memory.CacheBytes, memory.WriteBufferBytes, keys) { Disk = disk ?? DiskShares.Ample };
+    public static RocksResources For(
+        MemoryShares memory, DiskShares? disk = null, NodeKeys? keys = null, DescriptorShares? descriptors = null)
+        => new(memory.CacheBytes, memory.WriteBufferBytes, keys)
+        {
+            Disk = disk ?? DiskShares.Ample,
+            Descriptors = descriptors ?? DescriptorShares.Ample,
+        };
 
     /// <summary>Shrinks the block cache by the memory that another cache uses now.</summary>
     public void LendCache(long bytes)

@@ -8,6 +8,9 @@ internal static class RocksTuning
     /// <summary>The size of the base level (the level into which level 0 is compacted) on a large disk.</summary>
     public const long BaseLevelBytes = 256 * 1024 * 1024;
 
+    /// <summary>The size of the table files in the upper levels on a large disk.</summary>
+    public const long FileBytes = 32 * 1024 * 1024;
+
     /// <summary>Parts of one compaction that run in parallel, so that it keeps up on a disk with slow reads.</summary>
     private const uint Subcompactions = 4;
 
@@ -32,14 +35,17 @@ internal static class RocksTuning
     private const int OnFlush = 1;
     private const int BloomBitsPerKey = 10;
     private const int FormatVersion = 6;
-    private const long FileBytes = 32 * 1024 * 1024;
+
+    /// <summary>Applies from the second level below the base level on. A group of 32 GiB has files of 128 MiB.
+    /// </summary>
+    private const int FileGrowthPerLevel = 2;
 
     /// <summary>
     /// The number of flushed files that triggers a compaction of level 0. With 800 MB of new 1 KB values per group and
     /// flushes of 32 MB, the measured write amplification (device bytes per user byte) was 3.5 at 4 files and 3.0 at 8.
     /// With overwrites of 25 MB, it was 0.8.
     /// </summary>
-    private const int Level0FilesBeforeCompaction = 8;
+    public const int Level0FilesBeforeCompaction = 8;
     private const int Level0FilesBeforePressure = 16;
     private const int Level0FilesBeforeSlowdown = 32;
     private const int Level0FilesBeforeStop = 48;
@@ -74,7 +80,7 @@ internal static class RocksTuning
 
     /// <returns>Options that the caller must destroy (rocksdb_options_destroy) or pass to RocksStore.Open, which
     /// destroys them.</returns>
-    public static nint Store(RocksResources resources, bool create)
+    public static nint Store(RocksResources resources, bool create, int openFilesMax)
     {
         nint options = rocksdb_options_create();
 
@@ -90,7 +96,7 @@ internal static class RocksTuning
 
         // Otherwise the request that releases the last reference to an old file would delete it.
         rocksdb_options_set_avoid_unnecessary_blocking_io(options, 1);
-        rocksdb_options_set_max_open_files(options, -1);
+        StoreFiles.Limit(options, openFilesMax);
         rocksdb_options_set_max_file_opening_threads(options, FileOpeningThreads);
         rocksdb_options_set_bytes_per_sync(options, SyncBytes);
         rocksdb_options_set_writable_file_max_buffer_size(options, SyncBytes);
@@ -130,7 +136,8 @@ internal static class RocksTuning
         rocksdb_options_set_uncache_aggressiveness(options, UncacheAggressiveness);
 
         // A compaction needs as much free space as it merges, so a small disk gets smaller compactions.
-        rocksdb_options_set_target_file_size_base(options, (ulong)resources.Disk.Share(FileBytes));
+        rocksdb_options_set_target_file_size_base(options, (ulong)resources.FileBytes);
+        rocksdb_options_set_target_file_size_multiplier(options, FileGrowthPerLevel);
         rocksdb_options_set_max_bytes_for_level_base(options, (ulong)resources.BaseLevelBytes);
         rocksdb_options_set_max_compaction_bytes(options, (ulong)resources.CompactionBytesMax);
 

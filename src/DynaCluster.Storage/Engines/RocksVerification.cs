@@ -12,6 +12,7 @@ internal static unsafe class RocksVerification
 {
     private const string FolderName = "verifying";
     private const nuint ReadaheadBytes = 256 * 1024;
+    private const int OpenFilesMax = 32;
 
     /// <summary>A scan reads no filters, so one key in this many is also looked up. A filter block covers thousands of
     /// keys.</summary>
@@ -19,7 +20,7 @@ internal static unsafe class RocksVerification
 
     /// <param name="folder">The group's directory.</param>
     /// <inheritdoc cref="IStorageEngine.Verify"/>
-    public static void Run(RocksStore store, string folder, StoreCipher? cipher, Action<int> pace)
+    public static void Run(RocksEngine engine, string folder, Action<int> pace)
     {
         string checkpoint = Path.Combine(folder, FolderName);
         nint options = rocksdb_readoptions_create();
@@ -27,8 +28,12 @@ internal static unsafe class RocksVerification
         {
             rocksdb_readoptions_set_readahead_size(options, ReadaheadBytes);
             rocksdb_readoptions_set_ignore_range_deletions(options, 1); // a compaction reads deleted keys too
-            store.Checkpoint(checkpoint, logBytes: 0);
-            using RocksStore copy = Open(checkpoint, cipher);
+            using (engine.Pace.Slow())
+            {
+                engine.Files.Store.Checkpoint(checkpoint, logBytes: 0);
+            }
+
+            using RocksStore copy = Open(checkpoint, engine.Cipher);
             foreach (nint family in copy.Families)
             {
                 Scan(copy.Handle, family, options, pace);
@@ -58,6 +63,7 @@ internal static unsafe class RocksVerification
             nint options = rocksdb_options_create();
             rocksdb_options_set_use_direct_reads(options, isDirect ? (byte)1 : (byte)0);
             rocksdb_options_set_max_file_opening_threads(options, 1);
+            StoreFiles.Limit(options, OpenFilesMax);
             return RocksStore.Open(
                 checkpoint, options,
                 [.. Enum.GetValues<ColumnFamily>().Select(one => ($"{one}", RocksTuning.UncachedFamily(cipher)))],

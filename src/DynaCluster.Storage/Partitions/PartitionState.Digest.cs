@@ -146,6 +146,7 @@ public sealed class StateSnapshot : IDisposable
     public void CopyTo(IStorageEngine target, Action<int> copied)
     {
         using StorageBatch batch = target.CreateBatch();
+        using IDisposable? slow = target.Pace?.Slow(); // its flushes are not held to the pace of compactions
         void Write()
         {
             target.Write(batch);

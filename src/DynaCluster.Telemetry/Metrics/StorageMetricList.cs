@@ -2,11 +2,25 @@ using static DynaCluster.Telemetry.Metrics.MetricKind;
 
 namespace DynaCluster.Telemetry.Metrics;
 
-/// <summary>The part of <see cref="MetricList"/> that describes deleted items and the row cache.</summary>
+/// <summary>The part of <see cref="MetricList"/> that describes the stores and the row cache.</summary>
 public static class StorageMetricList
 {
-    public static IReadOnlyList<MetricDefinition> All
-        => [SkippedTombstones, RowCacheSize, RowCacheHits, RowCacheMisses];
+    public static IReadOnlyList<MetricDefinition> All =>
+    [
+        TableFiles, OpenTableFilesLimit, CompactionPace, SkippedTombstones, RowCacheSize, RowCacheHits, RowCacheMisses,
+    ];
+
+    public static MetricDefinition TableFiles { get; } = new(
+        Gauge, "dynacluster.store.table_files", "{file}", "The files in which this node's stores keep their data.");
+
+    public static MetricDefinition OpenTableFilesLimit { get; } = new(
+        Gauge, "dynacluster.store.open_table_files_limit", "{file}",
+        "How many of those files may be open. If there are more, some reads first open a file; raise the process's "
+            + "limit of open files.");
+
+    public static MetricDefinition CompactionPace { get; } = new(
+        Gauge, "dynacluster.compaction.pace", "By",
+        "The bytes per second to which flushes and compactions are limited; 0 at full speed.");
 
     public static MetricDefinition SkippedTombstones { get; } = new(
         Counter, "dynacluster.store.skipped_tombstones", "{key}",

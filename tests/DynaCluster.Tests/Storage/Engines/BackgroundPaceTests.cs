@@ -26,7 +26,7 @@ public sealed class BackgroundPaceTests : IDisposable
     private BackgroundPace Pace => _resources.Pace;
 
     [Fact]
-    public void The_limit_holds_only_during_a_slow_flush()
+    public void An_idle_node_has_a_limit_only_during_a_slow_flush()
     {
         using (Pace.Slow())
         {
@@ -56,6 +56,34 @@ public sealed class BackgroundPaceTests : IDisposable
         _time.Advance(TimeSpan.FromMilliseconds(millisecondsPerSample));
         Pace.NoteWritten(BackgroundPace.SampleBytes);
         Assert.Equal(expected, Pace.BytesPerSecond);
+    }
+
+    [Fact]
+    public void Compactions_get_what_new_writes_and_their_debt_need()
+    {
+        _time.Advance(TimeSpan.FromSeconds(1));
+        Pace.NoteWritten(2 * Mebibyte);
+        Pace.PaceCompactions(new CompactionDebt(10L * Mebibyte * BackgroundPace.RepaymentSeconds, Pressure: 0));
+        Assert.Equal(((2 * BackgroundPace.WriteRateFactor) + 10) * Mebibyte, Pace.BytesPerSecond);
+    }
+
+    [Fact]
+    public void The_pace_falls_when_writes_end()
+    {
+        Pace.NoteWritten(100 * Mebibyte);
+        _time.Advance(TimeSpan.FromSeconds(1));
+        Pace.PaceCompactions(default(CompactionDebt));
+        Assert.Equal(BackgroundPace.SlowestCompactionBytesPerSecond, Pace.BytesPerSecond);
+    }
+
+    [Fact]
+    public void A_flush_is_not_held_to_the_pace_of_compactions()
+    {
+        Pace.PaceCompactions(default(CompactionDebt));
+        using IDisposable slow = Pace.Slow();
+        Assert.Equal(BackgroundPace.SlowestBytesPerSecond, Pace.BytesPerSecond);
+        using IDisposable hurry = Pace.Hurry();
+        Assert.False(Pace.IsLimited);
     }
 
     /// <summary>A busy machine only makes the flush longer. It could pass 9 of its 24 MiB at once.</summary>

@@ -157,7 +157,7 @@ public sealed class RocksEngineTests : StorageEngineContract
     [InlineData("No space left on device")]
     public void A_lock_file_that_cannot_be_opened_is_not_blamed_on_another_process(string cause)
         => Assert.Contains(
-            "No data is lost", RocksEngine.Advice($"IO error: while open a file for lock: state/LOCK: {cause}"));
+            "No data is lost", RocksOpening.Advice($"IO error: while open a file for lock: state/LOCK: {cause}"));
 
     [Fact]
     public void An_unfinished_creation_is_done_again()
