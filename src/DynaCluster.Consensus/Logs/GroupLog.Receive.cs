@@ -212,7 +212,7 @@ public sealed partial class GroupLog
         _terms.RemoveAll(t => t.Index >= first);
         _memberships.RemoveAll(m => m.Index >= first);
         _latestMembers = MembersAt(first - 1);
-        RemoveTruncationPoints(first);
+        _truncationPoints.RemoveFrom(first);
         _matched = _matched with { Index = Math.Min(_matched.Index, first - 1) };
         Volatile.Write(ref _last, first - 1);
         Volatile.Write(ref _quorum, Math.Min(_quorum, first - 1)); // only a later era replaces these (hazard X15)

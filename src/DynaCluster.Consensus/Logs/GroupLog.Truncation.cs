@@ -7,27 +7,32 @@ public sealed partial class GroupLog
     /// <summary>The log that one group may retain before a state flush is requested.</summary>
     internal const long GroupLogPinnedBytesMax = 32L * 1024 * 1024;
 
-    /// <summary>The log that a group keeps for replicas that fetch it, or an eighth of its state if that is more. A
+    /// <summary>The log that a group keeps for replicas that fetch it, or a share of its state if that is more. A
     /// replica that falls further behind must start over.</summary>
     internal const long GroupLogRetainedBytesMax = 1024L * 1024 * 1024;
 
-    /// <summary>The log tail that a group keeps for lagging voters. A voter that lags more needs a snapshot.</summary>
+    /// <summary>The short tail: the log that a group always keeps for lagging voters. It keeps a long tail, up to a
+    /// share of its state, as far as the node allows. A voter that lags more needs a snapshot.</summary>
     internal const long GroupLogTailBytesMax = 64L * 1024 * 1024;
 
     /// <summary>The distance between the points at which the log's prefix can be truncated.</summary>
     internal const long LogCutBytes = 256 * 1024;
 
-    /// <summary>
-    /// The indexes at which the log's prefix may be truncated, one for every <see cref="LogCutBytes"/>, each
-    /// with the total bytes appended up to it.
-    /// </summary>
-    private readonly Queue<(long Index, long Bytes)> _truncationPoints = new();
+    /// <summary>Catching up from the log costs more per byte than a copy, so the log is kept only up to this part of
+    /// the state.</summary>
+    private const int StateBytesPerRetainedByte = 4;
+
+    /// <summary>The state is measured again when this much has been appended, if its size matters.</summary>
+    private const long MeasureBytes = 16 * 1024 * 1024;
+
+    /// <summary>One for every <see cref="LogCutBytes"/>.</summary>
+    private readonly TruncationPoints _truncationPoints = new();
 
     /// <summary>The number of holds, by the first index that they keep in the log.</summary>
     private readonly SortedDictionary<long, int> _holdCounts = [];
 
     private long _appendedBytes;
-    private long _retainedBytesMax = GroupLogRetainedBytesMax;
+    private (long StateBytes, long AppendedBytes) _measured;
     private long _flushRequestedIndex; // the applied index at the last flush request
     private long _reportedCommonIndex; // the last common index that a leader reported: all voters have the log up to it
     private long _pinned;
@@ -88,12 +93,6 @@ public sealed partial class GroupLog
                 return null;
             }
 
-            if (_holdCounts.Count == 0 && !_disposed)
-            {
-                // A larger state takes longer to copy (hazard E32).
-                _retainedBytesMax = Math.Max(GroupLogRetainedBytesMax, _state.MeasureBytes() / 8);
-            }
-
             _holdCounts[first] = _holdCounts.GetValueOrDefault(first) + 1;
         }
 
@@ -132,27 +131,13 @@ public sealed partial class GroupLog
 
     private void RecoverSize(LogContents contents)
     {
-        if (contents.Last != 0)
+        _appendedBytes = contents.Bytes;
+        foreach ((long index, long bytes) in contents.Cuts)
         {
-            _appendedBytes = contents.Bytes;
-            _truncationPoints.Enqueue((contents.Last, contents.Bytes));
+            _truncationPoints.Add(new TruncationPoint(index, bytes, Time.GetTimestamp()));
         }
 
         UpdatePinnedBytes();
-    }
-
-    /// <summary>
-    /// Removes the truncation points from an index on, so that the queue stays in ascending order. The bytes of a
-    /// removed suffix still count as retained until prefix truncation passes its position.
-    /// </summary>
-    private void RemoveTruncationPoints(long first)
-    {
-        (long Index, long Bytes)[] kept = _truncationPoints.Where(c => c.Index < first).ToArray();
-        _truncationPoints.Clear();
-        foreach ((long Index, long Bytes) cut in kept)
-        {
-            _truncationPoints.Enqueue(cut);
-        }
     }
 
     private void TrackSize(long index, int bytes)
@@ -161,7 +146,7 @@ public sealed partial class GroupLog
         _appendedBytes += bytes;
         if (_appendedBytes / LogCutBytes > before)
         {
-            _truncationPoints.Enqueue((index, _appendedBytes));
+            _truncationPoints.Add(new TruncationPoint(index, _appendedBytes, Time.GetTimestamp()));
         }
 
         UpdatePinnedBytes();
@@ -175,27 +160,27 @@ public sealed partial class GroupLog
     /// <summary>
     /// Truncates the prefix that the flushed state covers, and requests a flush if too much of the log is still pinned.
     /// </summary>
-    internal void TruncateFlushed()
+    /// <param name="shortTailBytes">If the node lacks room, the bytes to which the tail is shortened.</param>
+    internal void TruncateFlushed(long? shortTailBytes = null)
     {
         long pinned;
         lock (_gate)
         {
-            long cut = 0;
-            long flushed = Math.Min(_state.FlushedIndex, _applied); // the batch being applied is still in use
-            long unneeded = _holdCounts.Count > 0 && _appendedBytes - _truncatedBytes <= _retainedBytesMax
-                ? Math.Min(flushed, _holdCounts.First().Key - 1)
-                : flushed;
-            long common = long.MaxValue;
-            if (Members.Voters.Count != 1)
+            if (_disposed)
             {
-                bool isReplicating = _replicatingTerm != 0 && _replicatingTerm == _ballot.Term;
-                common = isReplicating ? CommonIndex : _reportedCommonIndex;
+                return;
             }
 
-            while (_truncationPoints.TryPeek(out (long Index, long Bytes) next) && next.Index <= unneeded
-                && (next.Index <= common || _appendedBytes - next.Bytes >= GroupLogTailBytesMax))
+            long cut = 0;
+            long flushed = Math.Min(_state.FlushedIndex, _applied); // the batch being applied is still in use
+            long unneeded = _holdCounts.Count > 0 && MayHold(hasRoom: shortTailBytes is null)
+                ? Math.Min(flushed, _holdCounts.First().Key - 1)
+                : flushed;
+            long common = FindCommonIndex();
+            while (_truncationPoints.First is { } next && next.Index <= unneeded
+                && (next.Index <= common || IsBeyondTail(next, shortTailBytes)))
             {
-                _truncationPoints.Dequeue();
+                _truncationPoints.RemoveFirst();
                 (cut, _truncatedBytes) = (next.Index, next.Bytes);
             }
 
@@ -204,7 +189,8 @@ public sealed partial class GroupLog
                 TruncatePrefix(cut);
             }
 
-            UpdateFlushedBytes(flushed);
+            // Flushed entries are retained only for other replicas, so they are not pinned.
+            _flushedBytes = _truncationPoints.LastUpTo(flushed)?.Bytes ?? _flushedBytes;
             UpdatePinnedBytes();
             pinned = PinnedBytes;
         }
@@ -215,21 +201,42 @@ public sealed partial class GroupLog
         }
     }
 
-    /// <summary>
-    /// Excludes flushed entries from the pinned bytes. They are retained only for other replicas, so a flush would not
-    /// free them.
-    /// </summary>
-    private void UpdateFlushedBytes(long flushed)
+    internal RetainedLog MeasureRetained()
     {
-        foreach ((long index, long bytes) in _truncationPoints)
+        lock (_gate)
         {
-            if (index > flushed)
-            {
-                break;
-            }
-
-            _flushedBytes = bytes;
+            long start = _start.Position.Index;
+            return new RetainedLog(
+                _appendedBytes - _truncatedBytes, _last - start,
+                IsUseful: FindCommonIndex() >= start || _holdCounts.Keys.Any(first => first > start));
         }
+    }
+
+    private long FindCommonIndex()
+        => Members.Voters.Count == 1 ? long.MaxValue
+            : _replicatingTerm != 0 && _replicatingTerm == _ballot.Term ? CommonIndex
+            : _reportedCommonIndex;
+
+    /// <summary>A larger state takes longer to copy, so it keeps half of its share even without room (hazard E32).
+    /// </summary>
+    private bool MayHold(bool hasRoom)
+        => _appendedBytes - _truncatedBytes is var retained
+            && (retained <= GroupLogRetainedBytesMax || retained <= MeasureShare() / (hasRoom ? 1 : 2));
+
+    private bool IsBeyondTail(TruncationPoint point, long? shortTailBytes)
+        => _appendedBytes - point.Bytes is var behind
+            && behind >= (shortTailBytes ?? GroupLogTailBytesMax)
+            && (shortTailBytes is not null || Time.GetElapsedTime(point.At) >= _node.LongTailAge
+                || behind >= MeasureShare());
+
+    private long MeasureShare()
+    {
+        if (_appendedBytes - _measured.AppendedBytes >= MeasureBytes)
+        {
+            _measured = (_state.MeasureBytes(), _appendedBytes);
+        }
+
+        return _measured.StateBytes / StateBytesPerRetainedByte;
     }
 
     private void TruncatePrefix(long cut)

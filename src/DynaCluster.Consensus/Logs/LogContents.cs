@@ -14,5 +14,8 @@ public sealed record LogContents(
     /// </summary>
     public IReadOnlyList<long> Oversized { get; init; } = [];
 
+    /// <summary>The indexes at which the prefix may be truncated, each with the bytes up to it.</summary>
+    public IReadOnlyList<(long Index, long Bytes)> Cuts { get; init; } = [];
+
     public static LogContents Empty { get; } = new(0, 0, 0, [], []);
 }

@@ -10,6 +10,7 @@ namespace DynaCluster.Consensus.Logs;
 public sealed class LogScan(uint group)
 {
     private readonly List<long> _configurations = [];
+    private readonly List<(long Index, long Bytes)> _cuts = [];
     private readonly List<long> _oversized = [];
     private readonly List<LogPosition> _terms = [];
     private long _bytes;
@@ -46,11 +47,20 @@ public sealed class LogScan(uint group)
 
         _first = _first == 0 ? index : _first;
         _last = index;
+        if (_bytes - (_cuts.Count == 0 ? 0 : _cuts[^1].Bytes) >= GroupLog.LogCutBytes)
+        {
+            _cuts.Add((index - 1, _bytes));
+        }
+
         _bytes += record.Length;
     }
 
     public LogContents End()
         => _last == 0
             ? LogContents.Empty
-            : new LogContents(_first, _last, _bytes, _terms, _configurations) { Oversized = _oversized };
+            : new LogContents(_first, _last, _bytes, _terms, _configurations)
+            {
+                Oversized = _oversized,
+                Cuts = [.. _cuts, (_last, _bytes)],
+            };
 }

@@ -53,6 +53,10 @@ public sealed class NodeLog
 
     public ClusterTiming Timing { get; init; } = ClusterTiming.Local;
 
+    /// <summary>How long a group keeps entries in its long tail. Set it only with a <see cref="LogRetention"/>, which
+    /// bounds those tails.</summary>
+    public TimeSpan LongTailAge { get; init; }
+
     /// <summary>Whether the groups' tasks run on <see cref="Loops.RaftLoop"/>s, which use the machine's own threads and
     /// time.</summary>
     public bool UsesLoops { get; init; }
@@ -68,6 +72,17 @@ public sealed class NodeLog
         => Volatile.Read(ref _commitBegunAt) is var at and not 0 ? Time.GetElapsedTime(at) : TimeSpan.Zero;
 
     public long OperationCount { get; private set; }
+
+    internal GroupLog[] Groups
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return [.. _groups];
+            }
+        }
+    }
 
     /// <param name="wake">Called without the node log's lock whenever work is added to an empty queue.</param>
     public void Drive(Action wake)
@@ -125,7 +140,7 @@ public sealed class NodeLog
             waiter.TrySetResult();
         }
 
-        long written = commit.Batch.Bytes;
+        long written = commit.Truncates ? NodeLogWeighBytes : commit.Batch.Bytes; // an idle node frees space too
         Recycle(commit);
         CheckRetention(written);
         return true;
@@ -283,6 +298,7 @@ public sealed class NodeLog
     internal void TruncatePrefix(GroupLog group, LogStart start)
         => Queue(commit =>
         {
+            commit.Truncates = true;
             commit.Batch.TruncatePrefix(group.Identity.Group, start.Position.Index);
             commit.Batch.SetMetadata(group.Identity.Group, LogMetadataKey.Start, start.Encode());
         });
@@ -409,12 +425,7 @@ public sealed class NodeLog
         }
 
         _bytesSinceRetentionCheck = 0;
-        GroupLog[] groups;
-        lock (_gate)
-        {
-            groups = [.. _groups];
-        }
-
+        GroupLog[] groups = Groups;
         long max = Math.Max(NodeLogPinnedBytesMax, groups.Length * NodeLogPinnedBytesPerGroup);
         if (groups.Sum(static group => group.PinnedBytes) > max)
         {
@@ -443,9 +454,11 @@ public sealed class NodeLog
 
         public bool Renews { get; set; }
 
+        public bool Truncates { get; set; }
+
         public void Clear()
         {
-            Renews = false;
+            (Renews, Truncates) = (false, false);
             Batch.Clear();
             Appended.Clear();
             Waiters.Clear();

@@ -36,6 +36,7 @@ public sealed partial class SegmentLogStore
 
         if (_segments.TrueForAll(s => s.Key == key))
         {
+            DeleteReleased(int.MaxValue);
             DurableFile.SyncFolder(_folder); // a deleted file must not reappear after its key is gone
             _keys.ForgetLogKeysBefore(key.Generation);
         }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using DynaCluster.Consensus.Faults;
 using DynaCluster.Consensus.Logs.Segments;
 using DynaCluster.Model;
@@ -20,6 +21,9 @@ public sealed partial class SegmentLogStore : ILogStore
     /// <summary>This many segments may contain live entries, however few, without being compacted.</summary>
     internal const int LogSegmentsMin = 4;
 
+    /// <summary>A commit waits for at most this many deletions. <see cref="Release"/> deletes the rest.</summary>
+    internal const int LogSegmentsDeletedMax = 8;
+
     private const string SegmentSuffix = ".log";
     private const string LockName = "lock";
 
@@ -32,6 +36,11 @@ public sealed partial class SegmentLogStore : ILogStore
     private readonly List<LogSegment> _segments = [];
     private readonly int _segmentBytes;
     private readonly bool _sync;
+
+    /// <summary>The files that are no longer segments. It is also the lock for their deletion.</summary>
+    private readonly ConcurrentQueue<string> _released = [];
+
+    private long _toleratedBytes;
     private LogSegment? _newest;
     private long _secret;
 
@@ -89,15 +98,27 @@ public sealed partial class SegmentLogStore : ILogStore
 
     /// <summary>
     /// If more segments are in use than the live entries justify, moves the entries out of the emptiest one. Handles
-    /// one segment per call, because commits wait meanwhile.
+    /// one segment per call, because commits wait meanwhile. If many have no live entries, begins a new segment, whose
+    /// header no longer lists them.
     /// </summary>
     public void Tidy()
     {
         LogSegment[] full = _segments.Where(s => s != _newest && s.LiveBytes > 0).ToArray();
-        if (full.Length > LogSegmentsMin + (2 * full.Sum(static s => s.LiveBytes) / _segmentBytes))
+        long justified = Math.Max(2 * full.Sum(static s => s.LiveBytes), Volatile.Read(ref _toleratedBytes));
+        if (full.Length > LogSegmentsMin + (justified / _segmentBytes))
         {
             Move(full.MinBy(static s => s.LiveBytes)!); // the array is not empty
         }
+        else if (_segments.Count - full.Length > LogSegmentsSpare + LogSegmentsDeletedMax + LogSegmentsMin)
+        {
+            BeginSegment(0, _keys.NewestLogKey);
+        }
+    }
+
+    public void Release(long toleratedBytes, int filesMax)
+    {
+        Volatile.Write(ref _toleratedBytes, toleratedBytes);
+        DeleteReleased(filesMax);
     }
 
     public void Dispose()
@@ -268,11 +289,12 @@ public sealed partial class SegmentLogStore : ILogStore
         var batch = new LogBatch();
         foreach ((uint group, GroupEntries? entries) in _groups)
         {
-            for (long index = entries.First; index <= entries.Last && entries.Count > 0; index++)
+            ReadOnlySpan<RecordLocation> locations = entries.Locations;
+            for (int at = 0; at < locations.Length; at++)
             {
-                if (entries.At(index) is var location && location.Segment == segment)
+                if (locations[at].Segment == segment)
                 {
-                    batch.Append(group, index, ReadRecord(group, index, location));
+                    batch.Append(group, entries.First + at, ReadRecord(group, entries.First + at, locations[at]));
                 }
             }
         }
@@ -310,11 +332,31 @@ public sealed partial class SegmentLogStore : ILogStore
         // previous segment's number to detect that.
         // A segment with an older key is never reused, because its old entries would stay in it.
         LogSegment[] free = [.. FreeSegments().Where(s => s != before)];
+        int deleted = 0;
         foreach (LogSegment? spare in free.Except(free.Where(s => s.Key == key).Take(LogSegmentsSpare)))
         {
             _segments.Remove(spare);
             spare.Dispose();
-            File.Delete(spare.Path);
+            if (deleted++ < LogSegmentsDeletedMax)
+            {
+                File.Delete(spare.Path);
+            }
+            else
+            {
+                _released.Enqueue(spare.Path);
+            }
+        }
+    }
+
+    private void DeleteReleased(int filesMax)
+    {
+        lock (_released)
+        {
+            for (int deleted = 0; deleted < filesMax && _released.TryPeek(out string? path); deleted++)
+            {
+                File.Delete(path);
+                _released.TryDequeue(out _);
+            }
         }
     }
 

@@ -81,6 +81,7 @@ public sealed class DiskNode
             Timing = settings.Groups.Timing,
             DiskReads = _reads,
             UsesLoops = true,
+            LongTailAge = settings.Elasticity.ReplaceAfter is { Ticks: > 0 } age ? age : TimeSpan.MaxValue,
         };
         opened.AddDisposable(new NodeLogThread(_log));
         _folders = new ReplicaFolders(Path.Combine(folder, "groups"), _log, _resources, time)
@@ -175,6 +176,11 @@ public sealed class DiskNode
         });
         _member.Components.Start(new StoreTuner(
             _resources, () => cluster.Own.Activity, new(_reserve, _reads, _settings.Time, _member.Failed)));
+        LogRetention retention = new(
+            _log, RetentionLimits.For(_settings.Memory, _settings.Descriptors, _shares.LogSegmentBytes), _reserve,
+            _member.Failed);
+        _member.Components.Start(retention);
+        host.Metrics.Meter.Observe(StorageMetricList.LogRetained, () => retention.RetainedBytes);
         Observe(host.Metrics); // the host ends these gauges before the stores are closed
         return host;
     }

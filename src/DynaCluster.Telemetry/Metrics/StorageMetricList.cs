@@ -2,13 +2,18 @@ using static DynaCluster.Telemetry.Metrics.MetricKind;
 
 namespace DynaCluster.Telemetry.Metrics;
 
-/// <summary>The part of <see cref="MetricList"/> that describes the stores and the row cache.</summary>
+/// <summary>The part of <see cref="MetricList"/> that describes the log, the stores and the row cache.</summary>
 public static class StorageMetricList
 {
     public static IReadOnlyList<MetricDefinition> All =>
     [
-        TableFiles, OpenTableFilesLimit, CompactionPace, SkippedTombstones, RowCacheSize, RowCacheHits, RowCacheMisses,
+        LogRetained, TableFiles, OpenTableFilesLimit, CompactionPace, SkippedTombstones, RowCacheSize, RowCacheHits,
+        RowCacheMisses,
     ];
+
+    public static MetricDefinition LogRetained { get; } = new(
+        Gauge, "dynacluster.log.retained", "By",
+        "The entries in this node's log. It grows while a replica is away or is being copied.");
 
     public static MetricDefinition TableFiles { get; } = new(
         Gauge, "dynacluster.store.table_files", "{file}", "The files in which this node's stores keep their data.");

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using DynaCluster.Model;
 
 namespace DynaCluster.Consensus.Logs.Segments;
@@ -7,6 +8,9 @@ namespace DynaCluster.Consensus.Logs.Segments;
 /// </summary>
 internal sealed class GroupEntries
 {
+    /// <summary>The list shrinks after a long tail, but not below this.</summary>
+    private const int KeptCapacity = 128 * 1024;
+
     private readonly List<RecordLocation> _locations = [];
     private int _truncated; // the number of truncated locations still at the front of the list
 
@@ -18,6 +22,9 @@ internal sealed class GroupEntries
     public long Last => First + Count - 1;
 
     public int Count => _locations.Count - _truncated;
+
+    /// <summary>The locations from <see cref="First"/> on, valid until the next change.</summary>
+    public ReadOnlySpan<RecordLocation> Locations => CollectionsMarshal.AsSpan(_locations)[_truncated..];
 
     /// <summary>Sets the index range from a segment header. Recovery fills in the locations afterwards.</summary>
     public void Expect(long first, long last)
@@ -93,6 +100,7 @@ internal sealed class GroupEntries
         {
             _locations.RemoveRange(0, _truncated); // each location is moved once on average
             _truncated = 0;
+            _locations.Capacity = Math.Min(_locations.Capacity, Math.Max(4 * _locations.Count, KeptCapacity));
         }
 
         First = Count == 0 ? 0 : First;

@@ -13,6 +13,8 @@ public sealed class GroupLogBed : IAsyncDisposable
 
     public static readonly ReplicaIdentity Identity = new(new Guid(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11), 3, Replica);
 
+    public static readonly TimeSpan LongTailAge = TimeSpan.FromMinutes(15);
+
     private GroupLogBed(MemoryLogStore store, RecordingState state, TimeProvider time, bool usesLoops)
     {
         Store = store;
@@ -22,6 +24,7 @@ public sealed class GroupLogBed : IAsyncDisposable
             Time = time,
             DiskReads = Disk,
             UsesLoops = usesLoops,
+            LongTailAge = LongTailAge,
         };
     }
 
@@ -51,10 +54,10 @@ public sealed class GroupLogBed : IAsyncDisposable
     }
 
     /// <summary>Another group on the same node.</summary>
-    public async Task<GroupLog> OpenOtherAsync(uint group, RecordingState? state = null)
+    public async Task<GroupLog> OpenOtherAsync(uint group, RecordingState? state = null, Membership? founding = null)
     {
         ValueTask<GroupLog> opening = GroupLog.OpenAsync(
-            Node, Identity with { Group = group }, new Membership(Replica), state ?? new RecordingState());
+            Node, Identity with { Group = group }, founding ?? new Membership(Replica), state ?? new RecordingState());
         await Node.CommitOnceAsync();
         return await opening;
     }

@@ -252,6 +252,44 @@ public sealed class SegmentLogStoreTests : IDisposable
     }
 
     [Fact]
+    public void The_segments_of_a_long_tail_are_deleted_without_further_writes_and_outside_commits()
+    {
+        int Files() => Directory.EnumerateFiles(_folder["log"], "*.log").Count();
+        using (SegmentLogStore store = SegmentLogStore.Open(_folder["log"], sync: false, SmallSegment))
+        {
+            long last = FillSegments(store, 60, () => { });
+            int before = Files();
+            Commit(store, batch => batch.TruncatePrefix(Group, last - 1));
+            store.Tidy();
+            Assert.Equal(before + 1 - SegmentLogStore.LogSegmentsDeletedMax, Files());
+            store.Release(toleratedBytes: 0, filesMax: 4);
+            Assert.Equal(before + 1 - SegmentLogStore.LogSegmentsDeletedMax - 4, Files());
+        }
+
+        // A start takes the files that were not deleted yet for spare segments.
+        using SegmentLogStore again = SegmentLogStore.Open(_folder["log"], sync: false, SmallSegment);
+        again.Tidy();
+        again.Release(toleratedBytes: 0, int.MaxValue);
+        Assert.InRange(Files(), 2, 3 + SegmentLogStore.LogSegmentsSpare);
+        Assert.Equal(again.Recover(Group).First, again.Recover(Group).Last);
+    }
+
+    [Fact]
+    public void Sparse_segments_are_not_rewritten_while_their_space_is_tolerated()
+    {
+        using SegmentLogStore store = SegmentLogStore.Open(_folder["log"], sync: false, SmallSegment);
+        long kept = 0;
+        long last = FillSegments(store, 20, () => Append(store, ++kept, kept, Group + 1));
+        Commit(store, batch => batch.TruncatePrefix(Group, last));
+        store.Release(toleratedBytes: 20L * SmallSegment, filesMax: 0);
+        store.Tidy();
+        Assert.Equal(0, store.MovedBytes);
+        store.Release(toleratedBytes: 0, filesMax: 0);
+        store.Tidy();
+        Assert.NotEqual(0, store.MovedBytes);
+    }
+
+    [Fact]
     public void A_newer_format_is_refused_with_what_to_do()
     {
         CrashAfter(1, 1);
@@ -278,6 +316,19 @@ public sealed class SegmentLogStoreTests : IDisposable
         LogBatch batch = new();
         fill(batch);
         store.CommitAsync(batch).AsTask().GetAwaiter().GetResult();
+    }
+
+    /// <returns>The last index.</returns>
+    private static long FillSegments(SegmentLogStore store, int segments, Action between)
+    {
+        long last = 0;
+        while (store.WrittenBytes < (long)segments * SmallSegment)
+        {
+            Append(store, last + 1, last += 10, payloadBytes: 500);
+            between();
+        }
+
+        return last;
     }
 
     private static void AddSmall(LogBatch batch, uint group, long first, int count)
