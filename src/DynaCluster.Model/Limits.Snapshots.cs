@@ -3,8 +3,9 @@ namespace DynaCluster.Model;
 /// <summary>Limits for copying a replica from a snapshot.</summary>
 public static partial class Limits
 {
-    /// <summary>The default limit of the total rate at which a node sends snapshots.</summary>
-    public const long SnapshotBytesPerSecond = 100L * 1024 * 1024;
+    /// <summary>The default of --transfer-rate. It grows from four processors on, up to half of a 10 Gbit/s link.
+    /// </summary>
+    public static long TransferBytesPerSecondFor(int processors) => Math.Clamp(processors, 4, 24) * 25L * 1024 * 1024;
 
     /// <summary>The entries by which a learner may lag when it becomes a voter.</summary>
     public const int CatchUpLagMax = 1024;

@@ -53,6 +53,9 @@ public sealed class NodeLog
 
     public ClusterTiming Timing { get; init; } = ClusterTiming.Local;
 
+    /// <summary>A larger machine may retain this much more log before a state flush is requested.</summary>
+    public long ExtraPinnedBytes { get; init; }
+
     /// <summary>How long a group keeps entries in its long tail. Set it only with a <see cref="LogRetention"/>, which
     /// bounds those tails.</summary>
     public TimeSpan LongTailAge { get; init; }
@@ -426,7 +429,7 @@ public sealed class NodeLog
 
         _bytesSinceRetentionCheck = 0;
         GroupLog[] groups = Groups;
-        long max = Math.Max(NodeLogPinnedBytesMax, groups.Length * NodeLogPinnedBytesPerGroup);
+        long max = Math.Max(NodeLogPinnedBytesMax + ExtraPinnedBytes, groups.Length * NodeLogPinnedBytesPerGroup);
         if (groups.Sum(static group => group.PinnedBytes) > max)
         {
             FlushLargestGroups(groups, max);

@@ -1,5 +1,3 @@
-using DynaCluster.Model;
-
 namespace DynaCluster.Jobs.Driving;
 
 /// <summary>
@@ -23,8 +21,7 @@ public sealed class JobPacer(Func<long> activity, Func<int, CancellationToken, V
     private bool _isBusy;
 
     /// <summary>The limit for a busy node with this many processors.</summary>
-    public static long BusyBytesPerSecond(int processors)
-        => Math.Min(processors * BusyJobBytesPerProcessor, Limits.SnapshotBytesPerSecond);
+    public static long BusyBytesPerSecond(int processors) => processors * BusyJobBytesPerProcessor;
 
     public ValueTask WaitAsync(int bytes, CancellationToken token) => IsBusy() ? limitAsync(bytes, token) : default;
 

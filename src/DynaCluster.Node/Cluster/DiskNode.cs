@@ -30,9 +30,6 @@ namespace DynaCluster.Node.Cluster;
 /// </summary>
 public sealed class DiskNode
 {
-    /// <summary>The rate at which a node's background checks read.</summary>
-    private const long CheckBytesPerSecond = 16 * 1024 * 1024;
-
     /// <summary>The node warns at startup if less space than this is free above the reserve.</summary>
     private const long LowSpaceWarningBytes = 1024L * 1024 * 1024;
 
@@ -81,6 +78,7 @@ public sealed class DiskNode
             Timing = settings.Groups.Timing,
             DiskReads = _reads,
             UsesLoops = true,
+            ExtraPinnedBytes = ExtraUnflushedBytes,
             LongTailAge = settings.Elasticity.ReplaceAfter is { Ticks: > 0 } age ? age : TimeSpan.MaxValue,
         };
         opened.AddDisposable(new NodeLogThread(_log));
@@ -94,7 +92,8 @@ public sealed class DiskNode
         {
             IsNeeded = () => settings.IsStorage && member.Catalog.Current.Nodes.Count > 1,
         };
-        Transfers = new TransferThrottle(Limits.SnapshotBytesPerSecond, time);
+        Transfers = new TransferThrottle(
+            settings.TransferBytesPerSecond ?? Limits.TransferBytesPerSecondFor(Environment.ProcessorCount), time);
         Snapshots = opened.AddDisposable(
             new SnapshotStore(identity.Cluster, Path.Combine(folder, "shelf"), time, Transfers, _reads));
         RunLedger ledger = member.Ledger;
@@ -140,6 +139,8 @@ public sealed class DiskNode
 
     internal DiskEncryption Encryption { get; }
 
+    private long ExtraUnflushedBytes => Math.Min(_settings.Memory.ExtraWriteBufferBytes, _shares.ExtraUnflushedBytes);
+
     /// <inheritdoc cref="INodeEnvironment.OpenHost"/>
     /// <exception cref="FolderRefusedException">A group's directory cannot be used; the message says what to
     /// do.</exception>
@@ -151,11 +152,13 @@ public sealed class DiskNode
             Fitness = fitness,
             Events = _logging.CreateLogger("DynaCluster.Consensus"),
         };
+        TransferThrottle checks = new(
+            () => ReplicaChecker.BytesPerSecond(_resources.TableFileBytes, _settings.Groups.CheckInterval),
+            _settings.Time);
         NodeHost host = new(HostSettings(), new NodeParts
         {
             Cluster = cluster,
-            Storage = new DiskReplicaStorage(
-                _folders, raft, [new TransferThrottle(CheckBytesPerSecond, _settings.Time), Transfers]),
+            Storage = new DiskReplicaStorage(_folders, raft, [checks, Transfers]),
             Supply = _supply,
             Rebuilder = Encryption.Rebuilder,
             Groups = _settings.Groups with
@@ -172,7 +175,11 @@ public sealed class DiskNode
             Failed = fault => _member.Fatal("A partition group failed. Restart the node.", fault),
             DiskReads = _reads,
             LargeReads = LargeReads,
-            Flushing = _shares.Flushing,
+            Flushing = _shares.Flushing with
+            {
+                TotalBytesMax = _shares.Flushing.TotalBytesMax + ExtraUnflushedBytes,
+                Threads = _resources.FlushThreads,
+            },
         });
         _member.Components.Start(new StoreTuner(
             _resources, () => cluster.Own.Activity, new(_reserve, _reads, _settings.Time, _member.Failed)));

@@ -91,6 +91,9 @@ public sealed record DiskNodeSettings
 
     public DescriptorShares Descriptors { get; init; } = DescriptorShares.Ample;
 
+    /// <summary>The limit for snapshots, backups and checks together; null to derive it from the processors.</summary>
+    public long? TransferBytesPerSecond { get; init; }
+
     /// <summary>Whether a part of the block cache's memory holds decrypted rows.</summary>
     public bool CachesRows { get; init; } = true;
 

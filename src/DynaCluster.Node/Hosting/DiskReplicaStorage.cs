@@ -9,8 +9,22 @@ namespace DynaCluster.Node.Hosting;
 public sealed class DiskReplicaStorage(ReplicaFolders folders, RaftNode raft, IReadOnlyList<TransferThrottle> checks)
     : IReplicaStorage
 {
+    /// <summary>An opening mostly waits for syncs, so even a small machine runs several.</summary>
+    private static readonly ParallelOptions s_opening =
+        new() { MaxDegreeOfParallelism = Math.Max(4, Environment.ProcessorCount) };
+
+    private readonly OpenedStates _ahead = new();
+
     public IStorageEngine OpenEngine(ReplicaIdentity replica, bool isDamaged)
-        => folders.OpenState(replica, compacts: !isDamaged);
+        => _ahead.Take(replica) ?? folders.OpenState(replica, compacts: !isDamaged);
+
+    public IDisposable OpenAhead(IReadOnlyList<(ReplicaIdentity Replica, bool IsDamaged)> replicas)
+    {
+        Parallel.ForEach(
+            replicas, s_opening,
+            one => _ahead.Add(one.Replica, () => folders.OpenState(one.Replica, compacts: !one.IsDamaged)));
+        return _ahead;
+    }
 
     public IReplicatedLog OpenLog(ReplicaIdentity replica, Membership? founding, ReplicatedState state)
         => new RaftGroup(raft, replica, founding ?? new Membership(), state, folders.Current(replica.Group));

@@ -76,17 +76,24 @@ internal sealed partial class HostedReplica(ReplicaPlacement placement, ReplicaC
     private bool IsNew => placement.Founding is null && Parts.Supply is { } supply && !supply.Knows(Identity);
 
     /// <summary>
-    /// Opens the state, unless it must first be fetched from another node. Does not start the replica. A damaged state
-    /// that cannot be opened stays closed if the group has other voters to repair it from.
+    /// Opens the states, except those that must first be fetched from another node. Does not start the replicas. A
+    /// damaged state that cannot be opened stays closed if the group has other voters to repair it from.
     /// </summary>
-    public void Compose()
+    public static void Compose(IEnumerable<HostedReplica> replicas, IReplicaStorage storage)
     {
-        if (IsNew)
+        HostedReplica[] stored = [.. replicas.Where(static one => !one.IsNew)];
+        foreach (HostedReplica one in stored)
         {
-            return;
+            one.Condition.Reset(one._saved = one.Parts.Supply?.LoadChecks(one.Identity.Group) ?? new());
         }
 
-        Condition.Reset(_saved = Parts.Supply?.LoadChecks(Identity.Group) ?? new());
+        using IDisposable? ahead =
+            storage.OpenAhead([.. stored.Select(static one => (one.Identity, one.Condition.IsDamaged))]);
+        Array.ForEach(stored, static one => one.Compose());
+    }
+
+    private void Compose()
+    {
         try
         {
             _open = composer.Compose(Identity, placement.Founding, Condition);

@@ -9,6 +9,11 @@ public interface IReplicaStorage
     /// <param name="isDamaged">Opens the state without compactions, which would fail and stop its writes.</param>
     IStorageEngine OpenEngine(ReplicaIdentity replica, bool isDamaged);
 
+    /// <summary>Opens several states in parallel, for the calls of <see cref="OpenEngine"/> that follow. Those calls
+    /// also throw the failures.</summary>
+    /// <returns>Closes the states that were not taken. Null if this storage opens nothing ahead.</returns>
+    IDisposable? OpenAhead(IReadOnlyList<(ReplicaIdentity Replica, bool IsDamaged)> replicas) => null;
+
     /// <summary>Creates a replica's log, not yet started, for the state that it is applied to.</summary>
     /// <param name="founding">The initial voters of a new log; null if the log already exists.</param>
     IReplicatedLog OpenLog(ReplicaIdentity replica, Membership? founding, ReplicatedState state);

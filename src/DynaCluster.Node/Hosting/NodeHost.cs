@@ -33,9 +33,7 @@ public sealed class NodeHost : IAsyncDisposable
     private readonly IReadOnlyList<BackgroundTask> _backgroundTasks;
 
     private readonly SemaphoreSlim _replicaChangeLock = new(1);
-    private volatile ImmutableSortedDictionary<uint, HostedReplica> _hosted =
-        ImmutableSortedDictionary<uint, HostedReplica>.Empty;
-
+    private volatile ImmutableSortedDictionary<uint, HostedReplica> _hosted;
     private volatile bool _defined;
     private volatile bool _stopped;
 
@@ -57,14 +55,11 @@ public sealed class NodeHost : IAsyncDisposable
         ILogger events = parts.Logging.CreateLogger("DynaCluster.Node");
         _catalog = Partitions.Catalog;
         _composer = _components.AddDisposable(new ReplicaComposer(settings, parts, Catalog, events));
+        _hosted = settings.Replicas.OrderBy(static one => one.Identity.Group).ToImmutableSortedDictionary(
+            static one => one.Identity.Group, one => new HostedReplica(one, _composer));
         try
         {
-            foreach (ReplicaPlacement placement in settings.Replicas.OrderBy(static one => one.Identity.Group))
-            {
-                HostedReplica hosted = new(placement, _composer);
-                _hosted = _hosted.Add(placement.Identity.Group, hosted);
-                hosted.Compose();
-            }
+            HostedReplica.Compose(_hosted.Values, parts.Storage);
         }
         catch
         {
@@ -189,7 +184,7 @@ public sealed class NodeHost : IAsyncDisposable
             }
 
             HostedReplica hosted = new(placement, _composer);
-            hosted.Compose();
+            HostedReplica.Compose([hosted], _parts.Storage);
             await hosted.StartAsync(token);
             _hosted = _hosted.Add(identity.Group, hosted);
             hosted.StartMaintenance();

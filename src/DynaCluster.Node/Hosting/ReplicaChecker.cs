@@ -13,6 +13,8 @@ namespace DynaCluster.Node.Hosting;
 /// once. Damage that it finds is recorded like that of any other read.</summary>
 internal sealed class ReplicaChecker(ReplicaComposer composer) : BackgroundTask(composer.Parts.Failed)
 {
+    private const long BytesPerSecondMin = 16 * 1024 * 1024;
+
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(1);
 
     /// <summary>A short-lived server saves no schedule.</summary>
@@ -29,6 +31,14 @@ internal sealed class ReplicaChecker(ReplicaComposer composer) : BackgroundTask(
     /// </summary>
     public static bool IsDue(long lastMs, long nowMs, TimeSpan interval)
         => interval > TimeSpan.Zero && lastMs != 0 && Math.Abs(nowMs - lastMs) >= interval.TotalMilliseconds;
+
+    /// <summary>The rate at which a node's checks read: enough to verify its stores in half of the interval, which
+    /// leaves time for the comparisons.</summary>
+    public static long BytesPerSecond(long storedBytes, TimeSpan interval)
+    {
+        TimeSpan available = interval == TimeSpan.Zero ? Limits.CheckInterval : interval;
+        return Math.Max(BytesPerSecondMin, (long)(2 * storedBytes / Math.Max(available.TotalSeconds, 3600)));
+    }
 
     protected override async Task ActAsync()
     {

@@ -30,7 +30,7 @@ internal static class ProcessMemory
 
         if (limit is null)
         {
-            return MemoryShares.Of(available - cache);
+            return MemoryShares.Of(available - cache, Environment.ProcessorCount);
         }
 
         long physical = Math.Max(available, (long)(memory.HighMemoryLoadThresholdBytes / HighMemoryLoadShare));
@@ -41,7 +41,7 @@ internal static class ProcessMemory
                 + $"{Environment.NewLine}Give the server at most 85% of that.");
         }
 
-        MemoryShares shares = MemoryShares.Within(limit.Value - cache);
+        MemoryShares shares = MemoryShares.Within(limit.Value - cache, Environment.ProcessorCount);
         if (shares.HeapBytes + cache < available)
         {
             AppContext.SetData("GCHeapHardLimit", (ulong)(shares.HeapBytes + cache));

@@ -87,6 +87,7 @@ public static class Roles
                 : NodeAddresses.Format(options.Host, options.Port),
             Memory = ProcessMemory.Divide(options.MemoryBytes, options.CacheBytes ?? 0),
             Descriptors = new DescriptorShares(OpenFileLimit.Read()),
+            TransferBytesPerSecond = options.TransferBytesPerSecond,
             CachesRows = options.CachesRows,
             Groups = GroupSettingsOf(options, kinesis),
             Elasticity = options.Elasticity,

@@ -44,6 +44,11 @@ public static class ServerProgram
                 return ExitCodes.Clean;
             }
 
+            if (options.MemoryBytes is not null && command.CanBindAgain(parsed))
+            {
+                YoungGeneration.Resize(options.MemoryBytes);
+            }
+
             using EphemeralFolder? folder = options.IsEphemeral ? EphemeralFolder.Make() : null;
             if (folder is not null)
             {

@@ -45,6 +45,16 @@ public static class ConfigFile
         return values;
     }
 
+    /// <inheritdoc cref="Read" path="/param"/>
+    public static bool CanReadAgain(string? path)
+    {
+        FileInfo file = new(string.IsNullOrEmpty(path) ? DefaultName : path);
+        return !file.Exists || (file.ResolveLinkTarget(returnFinalTarget: true) ?? file) is FileInfo
+        {
+            Exists: true, Length: > 0,
+        };
+    }
+
     private static string ReadText(string file)
     {
         using FileStream stream = File.OpenRead(file);

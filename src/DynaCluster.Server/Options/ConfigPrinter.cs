@@ -120,6 +120,11 @@ public static class ConfigPrinter
             writer.WriteNumber(OptionTable.Memory.Name, memory);
         }
 
+        if (options.TransferBytesPerSecond is { } transfers)
+        {
+            writer.WriteNumber(OptionTable.TransferRate.Name, transfers);
+        }
+
         writer.WriteString(OptionTable.RowCache.Name, options.CachesRows ? "on" : "off");
         writer.WriteNumber(OptionTable.SlowRequestTime.Name, (decimal)options.SlowRequestTime.TotalSeconds);
         writer.WriteString(OptionTable.Patterns.Name, options.CountsPatterns ? "on" : "off");

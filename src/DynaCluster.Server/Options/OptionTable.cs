@@ -239,11 +239,16 @@ public static class OptionTable
 
     public static readonly OptionDefinition ReplaceAfter =
         new("replace-after", "TIME", "How long a storage node must be unreachable before other nodes take over its "
-            + "replicas, or 0 for never. Default: 15m.");
+            + "replicas, or 0 for never. Until then, the log that it has missed is kept if there is room. "
+            + "Default: 15m.");
 
     public static readonly OptionDefinition CheckInterval =
         new("check-interval", "TIME", "How often the node verifies the checksums of each replica, or 0 for never. "
             + "Replicas are compared at seven times this interval. Default: 1d, or 0 with --ephemeral.");
+
+    public static readonly OptionDefinition TransferRate =
+        new("transfer-rate", "SIZE", "The bytes per second that the node may read for copies of replicas, backups and "
+            + "checks together, at least 1MiB. Default: 25MiB per processor, from 100MiB to 600MiB.");
 
     public static readonly OptionDefinition RegionBacklog =
         new("region-backlog", "SIZE", "The maximum replication backlog kept for an unavailable region, per table and "
@@ -332,7 +337,7 @@ public static class OptionTable
         new("Cache and DAX", [Cache, DaxPort, DaxAdvertise]),
         Encryption,
         Cluster,
-        new("Splits and repairs", [Split, SplitSize, SplitBusy, SplitAfter, ReplaceAfter, CheckInterval]),
+        new("Splits and repairs", [Split, SplitSize, SplitBusy, SplitAfter, ReplaceAfter, CheckInterval, TransferRate]),
         new("Region and account", [Region, Account, RegionBacklog, RouteByRegion]),
         new("Time to live (TTL)", [TtlSweepInterval, TtlChangeInterval]),
         new("Testing and compatibility", [Ephemeral, Seed, SeedParameters, StrictValidation, ErrorStyle]),

@@ -4,6 +4,8 @@ namespace DynaCluster.Server.Options;
 
 public sealed partial class OptionsBinder
 {
+    private const long TransferBytesPerSecondMin = 1024 * 1024;
+
     private ServerOptions WithResources(ServerOptions options)
     {
         long? memory = Size(OptionTable.Memory);
@@ -26,8 +28,15 @@ public sealed partial class OptionsBinder
             _faults.Add("--memory must be at least 512MiB more than 1.5 times --cache. Raise it, or lower --cache.");
         }
 
+        long? transfers = Size(OptionTable.TransferRate);
+        if (transfers < TransferBytesPerSecondMin)
+        {
+            Fault(OptionTable.TransferRate, "must be at least 1MiB");
+        }
+
         return options with
         {
+            TransferBytesPerSecond = transfers,
             CacheBytes = cache,
             MemoryBytes = memory,
             CachesRows = IsOn(OptionTable.RowCache),

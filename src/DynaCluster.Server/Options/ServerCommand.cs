@@ -105,6 +105,11 @@ public sealed class ServerCommand
         return new OptionsBinder(stored.OverriddenBy(values)) { Local = local }.Bind(Directory.GetCurrentDirectory());
     }
 
+    /// <summary>False if the settings file is a pipe, which can be read only once.</summary>
+    public bool CanBindAgain(ParseResult parsed) => ConfigFile.CanReadAgain(
+        OptionValues.FromEnvironment(EnvironmentVariables()).OverriddenBy(FromCommandLine(parsed))
+            .Find(OptionTable.Config));
+
     /// <inheritdoc cref="OptionsBinder.BindHealth"/>
     public HealthTarget BindHealth(ParseResult parsed)
         => new OptionsBinder(Values(parsed)) { Local = Local }.BindHealth(Directory.GetCurrentDirectory());

@@ -158,6 +158,9 @@ public sealed record ServerOptions
     /// <summary>The limit of the process's memory; null for none.</summary>
     public long? MemoryBytes { get; init; }
 
+    /// <summary>Null to derive it from the processors.</summary>
+    public long? TransferBytesPerSecond { get; init; }
+
     public bool CachesRows { get; init; } = true;
 
     /// <summary>Requests that take at least this long are logged.</summary>

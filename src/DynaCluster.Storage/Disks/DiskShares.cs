@@ -4,7 +4,7 @@ namespace DynaCluster.Storage.Disks;
 
 /// <summary>
 /// Divides disk space among the components that need it, so that they all fit on a small disk too. From 8 GiB up, only
-/// the reserve and the maximum compaction size grow with the disk.
+/// the reserve, the unflushed writes and the maximum compaction size grow with the disk.
 /// </summary>
 /// <param name="Room">The bytes that the data may occupy; see <see cref="DiskSpace.Room"/>.</param>
 public sealed record DiskShares(long Room)
@@ -30,6 +30,10 @@ public sealed record DiskShares(long Room)
 
     /// <summary>The most that one of the 16 files of the audit log may take.</summary>
     public long AuditFileBytes => Math.Max(Room / 512, StepBytes / 4);
+
+    /// <summary>What a large machine may leave unflushed beyond <see cref="Flushing"/>. It takes space in the log, and
+    /// again when it is flushed.</summary>
+    public long ExtraUnflushedBytes => Math.Max(0, Room - LargeDiskBytes) / 128;
 
     /// <summary>The space that all running compactions together may take.</summary>
     public long CompactionSpace => Room / 8;

@@ -9,6 +9,9 @@ public sealed record FlushLimits
     /// <summary>Unflushed bytes of all groups of the process together; the largest is flushed first.</summary>
     public long TotalBytesMax { get; init; } = 128L * 1024 * 1024;
 
+    /// <summary>The groups that may be flushed at the same time.</summary>
+    public int Threads { get; init; } = 1;
+
     /// <summary>How long a write may stay unflushed.</summary>
     public TimeSpan AgeMax { get; init; } = TimeSpan.FromMinutes(10);
 

@@ -82,6 +82,9 @@ public sealed class RocksResources : IDisposable
     /// </summary>
     internal long CompactionBytesMax => Math.Min(Disk.CompactionSpace / BackgroundJobs, 800 * 1024 * 1024);
 
+    /// <summary>RocksDB gives a quarter of the background threads to flushes.</summary>
+    public int FlushThreads => BackgroundJobs / 4;
+
     public long CacheUsedBytes => (long)RocksNative.rocksdb_cache_get_usage(Cache);
 
     public static RocksResources For(

@@ -6,9 +6,9 @@ using DynaCluster.Storage.Disks;
 namespace DynaCluster.Storage.Partitions;
 
 /// <summary>
-/// Flushes the states of a node's groups in the background, one at a time, in this priority: a requested flush or one
-/// that frees many deleted keys, the oldest state past the age limit, then the largest if a size limit is reached. The
-/// owner starts the flusher; disposing stops and awaits it.
+/// Flushes the states of a node's groups in the background, a few at a time, in this priority: a requested flush or
+/// one that frees many deleted keys, the oldest state past the age limit, then the largest if a size limit is reached.
+/// The owner starts the flusher; disposing stops and awaits it.
 /// </summary>
 public sealed class Flusher : IAsyncDisposable
 {
@@ -19,10 +19,10 @@ public sealed class Flusher : IAsyncDisposable
     private readonly Action<Exception> _failed;
     private readonly Lock _statesLock = new();
     private readonly List<PartitionState> _states = [];
+    private readonly List<PartitionState> _flushing = [];
     private TaskCompletionSource _signal = NewSignal();
     private ITimer? _timer;
     private Task _loop = Task.CompletedTask;
-    private volatile PartitionState? _flushing;
     private volatile bool _stopping;
 
     /// <param name="scheduler">Runs the flushes, which block. Production uses the default scheduler, and the simulator
@@ -67,7 +67,7 @@ public sealed class Flusher : IAsyncDisposable
     {
         Invariant.That(_timer is null);
         _timer = _time.CreateTimer(_ => Wake(), null, _time.AlignPause(_limits.Interval), _limits.Interval);
-        _loop = RunAsync();
+        _loop = Task.WhenAll(Enumerable.Range(0, _limits.Threads).Select(_ => RunAsync()));
     }
 
     public async ValueTask DisposeAsync()
@@ -75,7 +75,13 @@ public sealed class Flusher : IAsyncDisposable
         _stopping = true;
         _timer?.Dispose();
         Wake();
-        using IDisposable? hurry = _flushing?.HurryFlushes();
+        PartitionState? any;
+        lock (_statesLock)
+        {
+            any = _flushing.FirstOrDefault(); // all states share one pace
+        }
+
+        using IDisposable? hurry = any?.HurryFlushes();
         await _loop;
     }
 
@@ -87,7 +93,7 @@ public sealed class Flusher : IAsyncDisposable
             long total = 0;
             PartitionState? largest = null;
             PartitionState? oldest = null;
-            foreach (PartitionState state in _states.Where(static one => !one.HasStopped))
+            foreach (PartitionState state in _states.Where(one => !one.HasStopped && !_flushing.Contains(one)))
             {
                 if (state.FlushRequested || (state.HasManyDeletions && state.UnflushedAge >= _limits.DeletionAgeMax))
                 {
@@ -110,19 +116,36 @@ public sealed class Flusher : IAsyncDisposable
         }
     }
 
+    private PartitionState? TakeVictim()
+    {
+        lock (_statesLock)
+        {
+            if (_stopping || ChooseVictim() is not { } victim)
+            {
+                return null;
+            }
+
+            _flushing.Add(victim);
+            return victim;
+        }
+    }
+
     private async Task RunAsync()
     {
         try
         {
-            while (!_stopping)
+            // The signal is read first, so a loop that misses the stop holds the signal that the stop completes.
+            for (TaskCompletionSource signal = _signal; !_stopping; signal = Volatile.Read(ref _signal))
             {
-                TaskCompletionSource signal = _signal;
-                if (ChooseVictim() is { } victim)
+                if (TakeVictim() is { } victim)
                 {
-                    _flushing = victim;
                     await Task.Factory.StartNew(
                         victim.FlushSlowly, CancellationToken.None, TaskCreationOptions.LongRunning, _scheduler);
-                    _flushing = null;
+                    lock (_statesLock)
+                    {
+                        _flushing.Remove(victim);
+                    }
+
                     continue;
                 }
 

@@ -29,7 +29,7 @@ public sealed record NodeOptions
     public bool Joins { get; init; }
 
     /// <summary>What it sends of snapshots to others.</summary>
-    public long SnapshotBytesPerSecond { get; init; } = Limits.SnapshotBytesPerSecond;
+    public long SnapshotBytesPerSecond { get; init; } = Limits.TransferBytesPerSecondFor(1);
 
     /// <summary>False: a kept mutant, which acknowledges what no disk has synced.</summary>
     public bool Syncs { get; init; } = true;
@@ -60,7 +60,7 @@ public sealed record NodeOptions
             Joins = values.TryGetValue("--join", out string? join) && bool.Parse(join),
             SnapshotBytesPerSecond = values.TryGetValue("--snapshot-rate", out string? rate)
                 ? Number(rate)
-                : Limits.SnapshotBytesPerSecond,
+                : Limits.TransferBytesPerSecondFor(1),
             Syncs = !values.TryGetValue("--sync", out string? sync) || bool.Parse(sync),
         };
         return options.Clients.Count == peers.Count && options.Node >= 1 && options.Node <= peers.Count

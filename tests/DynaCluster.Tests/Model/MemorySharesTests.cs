@@ -17,6 +17,15 @@ public sealed class MemorySharesTests
     }
 
     [Theory]
+    [InlineData(2048, 64, 128)]
+    [InlineData(65536, 2, 128)]
+    [InlineData(8192, 4, 256)]
+    [InlineData(8192, 16, 512)]
+    [InlineData(262144, 64, 2048)]
+    public void Write_buffers_grow_only_with_both_memory_and_processors(long mebibytes, int processors, long expected)
+        => Assert.Equal(expected, MemoryShares.Within(mebibytes << 20, processors).WriteBufferBytes >> 20);
+
+    [Theory]
     [InlineData(512, 64)]
     [InlineData(8192, 2048)]
     [InlineData(65536 + 512, 21333)]

@@ -55,6 +55,24 @@ public sealed class FlusherTests : IAsyncDisposable
         Assert.Same(_second, _flusher.ChooseVictim());
     }
 
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(4, 2)]
+    public async Task Each_thread_flushes_another_group(int threads, int expected)
+    {
+        QueuedScheduler scheduler = new();
+        await using Flusher flusher = new(s_limits with { Threads = threads }, _space, _time, scheduler, _ => { });
+        foreach (PartitionState state in new[] { _first, _second })
+        {
+            flusher.Add(state);
+            Write(state, 1000);
+        }
+
+        flusher.Start();
+        int running = scheduler.Release();
+        Assert.Equal(expected, running);
+    }
+
     [Fact]
     public void A_write_beyond_its_age_is_flushed()
     {
@@ -136,6 +154,34 @@ internal sealed class InlineScheduler : TaskScheduler
     protected override void QueueTask(Task task) => TryExecuteTask(task);
 
     protected override bool TryExecuteTaskInline(Task task, bool taskWasPreviouslyQueued) => TryExecuteTask(task);
+}
+
+/// <summary>Keeps what it is given until it is released, and from then on runs everything at once.</summary>
+internal sealed class QueuedScheduler : TaskScheduler
+{
+    private readonly List<Task> _queued = [];
+    private volatile bool _isReleased;
+
+    /// <returns>How many tasks were waiting.</returns>
+    public int Release()
+    {
+        _isReleased = true;
+        _queued.ForEach(task => TryExecuteTask(task));
+        return _queued.Count;
+    }
+
+    protected override IEnumerable<Task> GetScheduledTasks() => _queued;
+
+    protected override void QueueTask(Task task)
+    {
+        if (!TryExecuteTaskInline(task, taskWasPreviouslyQueued: false))
+        {
+            _queued.Add(task);
+        }
+    }
+
+    protected override bool TryExecuteTaskInline(Task task, bool taskWasPreviouslyQueued)
+        => _isReleased && TryExecuteTask(task);
 }
 
 /// <summary>A disk on which no flush succeeds.</summary>
