@@ -62,7 +62,10 @@ public static partial class Limits
     /// stopping node to respond within the time that it gives requests to end.</summary>
     public const int TableChangeWaitMilliseconds = 3_000;
 
-    public const int DataGroupsMax = 128;
+    public const int DataGroupsMax = 512;
+
+    /// <summary>The limit of a cluster with a node below the feature level for more groups.</summary>
+    public const int DataGroupsOfOlderNodesMax = 128;
 
     /// <summary>The actions of one write or read transaction.</summary>
     public const int TransactionActionsMax = 100;

@@ -37,6 +37,7 @@ public static class FeatureLevels
     public static uint Claims { get; } =
         Add(22, "claims to promotions, the handover of tokens, rewinds with Denies and patterns for GitHub's ids");
     public static uint Streams { get; } = Add(23, "shard ids with a time, and longer retention of streams");
+    public static uint ManyGroups { get; } = Add(24, "more than 128 partition groups");
 
     /// <summary>Every level above the lowest, ascending, with the feature that it adds.</summary>
     public static IReadOnlyList<(uint Level, string Feature)> All => s_all;

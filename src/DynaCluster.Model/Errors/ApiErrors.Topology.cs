@@ -10,6 +10,10 @@ public static partial class ApiErrors
         "The cluster has split a group or is evacuating a node, but this node does not advertise support for that. Run "
         + "a newer version on the node, without --hold-level.");
 
+    public static ApiError NodeLacksManyGroups { get; } = Validation(
+        "The cluster has more than 128 partition groups, but this node does not advertise support for that. Run a "
+        + "newer version on the node, without --hold-level.");
+
     public static ApiError NodeLacksFiveReplicas { get; } = Validation(
         "The cluster has five replicas, but this node does not advertise support for that. Run a newer version on the "
         + "node, without --hold-level.");

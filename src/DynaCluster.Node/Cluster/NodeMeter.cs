@@ -38,7 +38,9 @@ internal sealed class NodeMeter(FreeSpace disk, DiskNodeSettings settings)
             DiskCritical = disk.IsCritical,
             Processors = (uint)Environment.ProcessorCount,
             Cpu = Math.Min(1, Math.Max(machine, processors / Environment.ProcessorCount)),
-            GroupsMax = (uint)Math.Min(settings.MemoryBytes / MemoryPerGroupBytes, Limits.DataGroupsMax + 1),
+            GroupsMax = (uint)Math.Min(
+                Math.Min(settings.MemoryBytes / MemoryPerGroupBytes, settings.Descriptors.ReplicasMax),
+                Limits.DataGroupsMax + 1),
         };
         return status;
     }

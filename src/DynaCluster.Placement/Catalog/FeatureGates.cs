@@ -1,3 +1,4 @@
+using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Safety;
@@ -46,6 +47,7 @@ public static class FeatureGates
             edit => edit.ReadRecovery().OpenJobs.Any(id => edit.FindJob(id) is { Rewind.Caller: not null })),
         new(FeatureLevels.Streams, _ => ApiErrors.NodesKeepStreamsForADay, ApiErrors.NodeLacksStreamsLevel,
             edit => edit.ReadCounters().HasUsedStreamsLevel),
+        new(FeatureLevels.ManyGroups, null, ApiErrors.NodeLacksManyGroups, HasManyGroups),
     ];
 
     /// <param name="level">Its row must have an error for requests.</param>
@@ -56,6 +58,13 @@ public static class FeatureGates
     /// <returns>The error for the first feature in use that a node of this level would break.</returns>
     internal static ApiError? CheckNode(CatalogEdit edit, uint level)
         => Array.Find(s_gates, gate => level < gate.Level && gate.IsUsed?.Invoke(edit) == true)?.ForNode;
+
+    /// <summary>A parent may have applied a split that the catalog has not recorded yet.</summary>
+    private static bool HasManyGroups(CatalogEdit edit)
+        => edit.FindCluster() is { Groups.Count: >= Limits.DataGroupsOfOlderNodesMax } cluster
+            && (cluster.Groups.Count > Limits.DataGroupsOfOlderNodesMax
+                || (edit.ReadNodes().Reach(FeatureLevels.ManyGroups) && cluster.Tasks.Any(static one
+                    => one is { Kind: ClusterTaskKind.Split, State: ClusterTaskState.Running, Child: 0 })));
 
     private static Gate GateOf(uint level) => s_gates.First(gate => gate.Level == level);
 

@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
@@ -42,7 +41,8 @@ public sealed class SplitPlan(ElasticitySettings settings, TimeProvider time)
                 _ when leader.State.CommitIndex - one.State.AppliedIndex > LagMax
                     => $"the replica on node {one.Node} is catching up",
                 { Load: { } node } status when status.Replicas.Count >= node.GroupsMax
-                    => $"node {one.Node} has as many groups as its memory allows; add a node or raise --memory",
+                    => $"node {one.Node} has as many groups as its memory and its limit of open files allow; add a "
+                        + "node, or raise --memory or that limit",
                 { Load: { } node } when node.CapacityBytes - node.Bytes <= load.BytesOf(group)
                     => $"node {one.Node} needs free disk space of the group's size; enlarge its disk",
                 { Load: { } node } status when node.CapacityBytes - node.Bytes <= load.BytesOf(group)
@@ -56,9 +56,7 @@ public sealed class SplitPlan(ElasticitySettings settings, TimeProvider time)
     public string? FindReasonToCancel(CatalogSnapshot catalog, ClusterTask task)
         => (settings.Split, task.Cause) is (SplitMode.Off, SplitCause.Size) or (not SplitMode.On, SplitCause.Heat)
             ? "--split no longer allows it"
-            : catalog.Cluster.Groups.Count >= Limits.DataGroupsMax
-                ? $"the cluster has reached the limit of {Limits.DataGroupsMax} groups"
-            : null;
+            : SplitRules.FindLimit(catalog.Cluster, catalog.Nodes.Values);
 
     /// <returns>The task to begin; null if no group should split.</returns>
     public ClusterTask? Next(ClusterLoad load)
@@ -73,7 +71,8 @@ public sealed class SplitPlan(ElasticitySettings settings, TimeProvider time)
         ];
         HotKeys = hot.Where(static one => one.Load.HotHash != 0)
             .ToDictionary(static one => one.Group, static one => one.Load.HotHash);
-        if (settings.Split == SplitMode.Off || groups.Length >= Limits.DataGroupsMax)
+        if (settings.Split == SplitMode.Off
+            || SplitRules.FindLimit(load.Catalog.Cluster, load.Catalog.Nodes.Values) is not null)
         {
             return null;
         }

@@ -89,7 +89,7 @@ public sealed class TaskRules(CatalogEdit edit, DateTimeOffset now)
             : low == high ? ApiErrors.TaskRejected($"Group {task.Group} owns a single hash, and cannot split.")
             : task.Hash != 0 && (task.Hash <= low || task.Hash > high)
                 ? ApiErrors.TaskRejected($"Group {task.Group} can split at a hash from {low + 1:x16} to {high:x16}.")
-            : SplitRules.CheckCount(_cluster);
+            : SplitRules.CheckCount(_cluster, _nodes);
     }
 
     private ApiError? SetReplicas(uint replicas)

@@ -123,7 +123,7 @@ public static class OptionTable
             + "application that will run on AWS.");
 
     public static readonly OptionDefinition Groups =
-        new("groups", "N", "The number of partition groups that a new cluster starts with, from 1 to 128. "
+        new("groups", "N", "The number of partition groups that a new cluster starts with, from 1 to 512. "
             + "Default: one per two processors, from 1 to 4.");
 
     public static readonly OptionDefinition Throughput =

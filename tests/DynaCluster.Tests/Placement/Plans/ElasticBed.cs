@@ -32,12 +32,13 @@ internal sealed class ElasticBed
 
     public ClusterLoad Load => new(Catalog.Snapshot, Statuses());
 
-    /// <summary>The nodes stay below the level that excludes all older ones.</summary>
+    /// <summary>The nodes stay below the level that excludes all older ones, unless the groups need more.</summary>
     public void Grow(int nodes)
     {
+        bool hasMany = Catalog.Snapshot.Cluster.Groups.Count > 128;
         for (int number = 1; number <= nodes; number++)
         {
-            Assert.Null(Register((byte)number, FeatureLevels.RunRecords - 1));
+            Assert.Null(Register((byte)number, hasMany ? FeatureLevels.ManyGroups : FeatureLevels.RunRecords - 1));
         }
     }
 
@@ -113,7 +114,7 @@ internal sealed class ElasticBed
             node => new NodeStatus
             {
                 Node = node,
-                Load = new NodeLoad { CapacityBytes = 2000 * Gibibyte, Processors = 8, GroupsMax = 129 },
+                Load = new NodeLoad { CapacityBytes = 2000 * Gibibyte, Processors = 8, GroupsMax = 513 },
                 UnreachableMs = { Down.ToDictionary(one => one, _ => long.MaxValue) },
             });
         foreach (GroupPlacement group in now.Placements.Values)

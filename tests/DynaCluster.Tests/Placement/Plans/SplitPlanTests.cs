@@ -100,6 +100,37 @@ public sealed class SplitPlanTests
     }
 
     [Theory]
+    [InlineData(128, 2, false)]
+    [InlineData(128, 3, true)]
+    [InlineData(511, 3, true)]
+    [InlineData(512, 3, false)]
+    public void Splits_beyond_128_groups_wait_for_every_node_and_end_at_512(int groups, int upgraded, bool splits)
+    {
+        ElasticBed bed = new(3, groups) { LoadOf = _ => new() { ItemBytes = 32 * ElasticBed.Gibibyte } };
+        Assert.All(
+            Enumerable.Range(1, upgraded), node => Assert.Null(bed.Register((byte)node, FeatureLevels.ManyGroups)));
+
+        Assert.Equal(splits, new SplitPlan(new(), bed.Time).Next(bed.Load) is not null);
+        Assert.Equal(splits, bed.Change(new() { IssueSplit = new() { Parent = 1 } }).Error is null);
+        ClusterTask task = new() { Kind = ClusterTaskKind.Split, Group = 1 };
+        Assert.Equal(splits, bed.Change(new() { Begin = task }).Error is null);
+    }
+
+    [Fact]
+    public void An_older_node_is_rejected_from_the_start_of_the_split_that_creates_the_129th_group()
+    {
+        ElasticBed bed = new(3, 128);
+        Assert.All(new byte[] { 1, 2, 3 }, node => Assert.Null(bed.Register(node, FeatureLevels.ManyGroups)));
+        Assert.Null(bed.Register(1, FeatureLevels.ManyGroups - 1));
+        Assert.Null(bed.Register(1, FeatureLevels.ManyGroups));
+
+        Assert.Null(bed.Change(new() { Begin = new() { Kind = ClusterTaskKind.Split, Group = 1 } }).Error);
+        Assert.Equal(ApiErrors.NodeLacksManyGroups, bed.Register(1, FeatureLevels.ManyGroups - 1));
+        bed.Record(bed.Issue(1));
+        Assert.Equal(ApiErrors.NodeLacksManyGroups, bed.Register(1, FeatureLevels.ManyGroups - 1));
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     public void Two_splits_do_not_count_on_the_same_free_space(bool isOtherCleaning)

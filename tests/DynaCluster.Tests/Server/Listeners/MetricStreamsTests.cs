@@ -68,7 +68,7 @@ public sealed class MetricStreamsTests : IDisposable
         }
 
         _provider.ForceFlush();
-        Assert.InRange(allocated, 1, 30_000);
+        Assert.InRange(allocated, 1, 120 * Limits.DataGroupsMax);
         Assert.Equal(Enumerable.Repeat(1L, Limits.DataGroupsMax + 1), _exporter.Sums);
     }
 
