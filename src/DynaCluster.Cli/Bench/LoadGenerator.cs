@@ -19,11 +19,14 @@ internal sealed class LoadGenerator
     private readonly TimeProvider _time;
     private readonly KeyChooser _keys;
     private readonly StepResult _result;
+    private readonly EndpointSchedule[] _schedules;
     private readonly TaskCompletionSource _started = new();
+    private readonly TaskCompletionSource _ended = new();
     private int _connected;
+    private int _finished;
     private long _begun;
     private TimeSpan _cpuBefore;
-    private long _taken;
+    private double _seconds;
 
     /// <summary>The seconds after the start at which the schedule ends.</summary>
     private double _end;
@@ -34,6 +37,8 @@ internal sealed class LoadGenerator
         _keys = new KeyChooser(step.Mix.Distribution, step.Mix.Keys ?? table.Layout.Items);
         double useful = step.Rate > 0 ? Math.Max(step.Rate, table.Target.Endpoints.Count) : step.Connections;
         _result = new StepResult(step, (int)Math.Min(step.Connections, useful));
+        int endpoints = Math.Min(table.Target.Endpoints.Count, _result.Connections);
+        _schedules = [.. Enumerable.Range(0, endpoints).Select(one => new EndpointSchedule(step.Rate, one, endpoints))];
     }
 
     private double Now => (double)(_time.GetTimestamp() - _begun) / _time.TimestampFrequency;
@@ -58,14 +63,13 @@ internal sealed class LoadGenerator
             await LoadThreads.RunAsync(_result.Connections, Work, Tick, _time, token);
         }
 
-        (_result.Seconds, _result.Cpu) = (Math.Max(Now, End), Environment.CpuUsage.TotalTime - _cpuBefore);
-        CountUnsent();
+        _result.Seconds = _seconds;
+        Array.ForEach(_step.Rate > 0 ? _schedules : [], CountUnsent);
         return _result;
     }
 
     private void Work(int number, CancellationToken token)
     {
-        Random random = _table.CreateRandom();
         using SignedConnection connection = new(_table.Keys, number, _table.Layout.RequestBytesMax, token);
         _ = connection.Open(); // if this fails, the first operation tries again and counts the failure
         if (Interlocked.Increment(ref _connected) == _result.Connections)
@@ -77,16 +81,32 @@ internal sealed class LoadGenerator
         }
 
         _started.Task.Wait(token);
+        Send(connection, _step.Rate > 0 ? _schedules[number % _schedules.Length] : null, token);
+        if (Interlocked.Increment(ref _finished) == _result.Connections)
+        {
+            (_seconds, _result.Cpu) = (Math.Max(Now, End), Environment.CpuUsage.TotalTime - _cpuBefore);
+            _ended.SetResult();
+        }
+
+        _ended.Task.Wait(token); // closing the connections would delay the last operations
+    }
+
+    /// <param name="schedule">Null to send without pauses.</param>
+    private void Send(SignedConnection connection, EndpointSchedule? schedule, CancellationToken token)
+    {
+        Random random = _table.CreateRandom();
+        using ManualResetEventSlim wakeUp = new(initialState: false, spinCount: 0);
         for (double free = Now; free < End + _step.Grace.TotalSeconds; free = Now)
         {
-            double due = _step.Rate > 0 ? (Interlocked.Increment(ref _taken) - 1) / _step.Rate : Math.Max(0, free);
-            double sent = free;
-            for (; sent < due && due < End; sent = Now)
+            double due = schedule?.Take(wakeUp, token) ?? Math.Max(0, free);
+            double sent;
+            while ((sent = Now) < due && due < End)
             {
                 token.ThrowIfCancellationRequested();
                 LoadThreads.Sleep(Math.Min(due - sent, SleepSecondsMax));
             }
 
+            schedule?.EndWait();
             if (due >= End)
             {
                 return;
@@ -131,14 +151,13 @@ internal sealed class LoadGenerator
     }
 
     /// <summary>Counts them in slices, because a rate far above the server's can leave billions.</summary>
-    private void CountUnsent()
+    private void CountUnsent(EndpointSchedule schedule)
     {
-        long scheduled = (long)Math.Ceiling(End * _step.Rate);
-        scheduled -= scheduled > 0 && (scheduled - 1) / _step.Rate >= End ? 1 : 0; // the product was rounded up
-        long slice = Math.Max(1, (scheduled - _taken) / UnsentSlices);
-        for (long first = _taken; first < scheduled; first += slice)
+        long scheduled = schedule.CountBefore(End);
+        long slice = Math.Max(1, (scheduled - schedule.Taken) / UnsentSlices);
+        for (long first = schedule.Taken; first < scheduled; first += slice)
         {
-            _result.AddUnsent(Math.Min(slice, scheduled - first), _result.Seconds - (first / _step.Rate));
+            _result.AddUnsent(Math.Min(slice, scheduled - first), _result.Seconds - schedule.DueOf(first));
         }
     }
 }

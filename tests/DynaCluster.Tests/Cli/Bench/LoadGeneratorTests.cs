@@ -87,23 +87,22 @@ public sealed class LoadGeneratorTests
     }
 
     [Fact]
-    public async Task Every_endpoint_gets_connections()
+    public async Task The_endpoints_get_equal_shares()
     {
-        HashSet<int> ports = [];
-        LoadTarget target = new([new Uri("http://127.0.0.1:1"), new Uri("http://127.0.0.1:2")])
-        {
-            Transport = (endpoint, trusted, token) =>
-            {
-                lock (ports)
-                {
-                    ports.Add(endpoint.Port);
-                }
+        LoadTarget both = _endpoint.Target with { Endpoints = [new("http://127.0.0.1:1"), new("http://127.0.0.1:2")] };
+        await new LoadTable(both, _table.Layout).RunAsync(s_gets with { Connections = 41 }, null, Token);
+        Assert.Equal(
+            [50, 50], _endpoint.Requests.CountBy(static one => one.Headers["host"]).Select(static one => one.Value));
+    }
 
-                return _endpoint.Connect(endpoint, trusted, token);
-            },
-        };
-        await new LoadTable(target, _table.Layout).RunAsync(s_gets, null, Token);
-        Assert.Equal([1, 2], ports.Order());
+    [Fact]
+    public async Task While_the_server_stalls_the_schedule_continues_on_all_connections()
+    {
+        using CountdownEvent inFlight = new(40);
+        int calls = 0;
+        _endpoint.Respond = _ => Interlocked.Increment(ref calls) > 40 || inFlight.Signal()
+            || inFlight.Wait(TimeSpan.FromSeconds(8), Token) ? null : "";
+        Assert.True((await _table.RunAsync(s_gets with { Connections = 40 }, null, Token)).IsClean);
     }
 
     [Fact]
