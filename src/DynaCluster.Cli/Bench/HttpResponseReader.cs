@@ -22,6 +22,9 @@ internal sealed class HttpResponseReader
     /// <summary>The server accepts no further request on this connection.</summary>
     public bool EndsConnection { get; private set; }
 
+    /// <summary>The status line and the headers.</summary>
+    public ReadOnlySpan<byte> Head => _buffer.AsSpan(.._body.Start);
+
     public ReadOnlySpan<byte> Body => _buffer.AsSpan(_body);
 
     /// <exception cref="IOException">The response is incomplete, malformed or too large.</exception>

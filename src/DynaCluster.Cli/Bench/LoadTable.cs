@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using DynaCluster.Cli.Moving;
+using DynaCluster.Protocol.Channels;
 
 namespace DynaCluster.Cli.Bench;
 
@@ -86,11 +87,35 @@ internal sealed class LoadTable(LoadTarget target, TableLayout layout)
         }
     }
 
-    /// <summary>Turns off point-in-time recovery, which would archive the load and keep a backup of the deleted table.
-    /// </summary>
-    /// <returns>Whether it was on.</returns>
-    /// <exception cref="CliException">It is on and stays on, or that cannot be read.</exception>
-    public async Task<bool> DisableRecoveryAsync(CancellationToken token)
+    /// <summary>Whether the first endpoint identifies itself as DynaCluster.</summary>
+    public async Task<bool> IsDynaClusterAsync(CancellationToken token)
+    {
+        (Uri url, bool isOurs) = (target.Endpoints[0], false);
+        void Probe(int _, CancellationToken ending)
+        {
+            try
+            {
+                using Stream stream = target.Transport(url, target.Trusted, ending);
+                byte[] request = Encoding.UTF8.GetBytes($"GET /readyz HTTP/1.1\r\nHost: {url.Authority}\r\n\r\n");
+                stream.Write(request, 0, request.Length);
+                HttpResponseReader response = new();
+                response.Read(stream);
+                isOurs = Encoding.UTF8.GetString(response.Head)
+                    .Contains($"\n{GrpcLocation.HeaderName}:", StringComparison.OrdinalIgnoreCase);
+            }
+            catch (IOException)
+            {
+                // Another server need not respond to this path.
+            }
+        }
+
+        await LoadThreads.RunAsync(1, Probe, static () => { }, target.Time, token);
+        return isOurs;
+    }
+
+    /// <summary>Whether point-in-time recovery is on. It is not if the server does not implement it.</summary>
+    /// <exception cref="CliException">That cannot be read.</exception>
+    public async Task<bool> HasRecoveryAsync(CancellationToken token)
     {
         (JsonElement backups, CallFailure? failure) = await CallAsync("DescribeContinuousBackups", _named, 0, token);
         if (failure is not (null or { Status: 404 or 501 }
@@ -99,15 +124,20 @@ internal sealed class LoadTable(LoadTarget target, TableLayout layout)
             throw Failed("DescribeContinuousBackups", failure);
         }
 
-        if (backups.At("ContinuousBackupsDescription").At("PointInTimeRecoveryDescription")
-            .Text("PointInTimeRecoveryStatus") is null or "DISABLED")
-        {
-            return false;
-        }
+        return backups.At("ContinuousBackupsDescription").At("PointInTimeRecoveryDescription")
+            .Text("PointInTimeRecoveryStatus") is not (null or "DISABLED");
+    }
 
+    /// <summary>Turns off point-in-time recovery, which would archive the load and keep a backup of the deleted table.
+    /// </summary>
+    /// <exception cref="CliException">That failed.</exception>
+    public async Task DisableRecoveryAsync(CancellationToken token)
+    {
         string off = _named[..^1] + ""","PointInTimeRecoverySpecification":{"PointInTimeRecoveryEnabled":false}}""";
-        (_, failure) = await CallAsync("UpdateContinuousBackups", off, 0, token);
-        return failure is null ? true : throw Failed("UpdateContinuousBackups", failure);
+        if ((await CallAsync("UpdateContinuousBackups", off, 0, token)).Failure is { } failure)
+        {
+            throw Failed("UpdateContinuousBackups", failure);
+        }
     }
 
     /// <inheritdoc cref="TableFill.RunAsync"/>

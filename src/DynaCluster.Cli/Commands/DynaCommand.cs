@@ -114,8 +114,9 @@ internal sealed class DynaCommand
                 new UsageCommand(context).Create(), CapacityCommands.CreateHotKeys(context),
                 new PatternsCommand(context).Create(),
                 VerifyCommand.Create(context), DoctorCommand.Create(context), new DebugCommands(context).Create(),
+                new BenchCommand(context).Create(),
             ],
-            ["status", "doctor", "usage --days 7"]),
+            ["status", "doctor", "usage --days 7", "bench --workload b --p99 5ms"]),
         new(
             "Clusters and regions",
             [
@@ -241,6 +242,9 @@ internal static class CliExitCodes
 
     /// <summary>Of patterns --check: there are findings.</summary>
     public const int Found = 6;
+
+    /// <summary>Of bench: no rate holds, or one of the given rates does not.</summary>
+    public const int Missed = 7;
 
     public const int Interrupted = 130;
 }
