@@ -14,8 +14,9 @@ internal sealed class EndpointSchedule(double rate, int endpoint, int endpoints)
     /// <summary>With fewer waiting, a parked connection is woken, which leaves it time to get ready.</summary>
     private const int WaitingMin = 3;
 
-    /// <summary>A parked connection is used this often, so that the server does not close it as idle.</summary>
-    private static readonly TimeSpan s_parkedMax = TimeSpan.FromSeconds(10);
+    /// <summary>A parked connection is used after one to two times this long, so that the server does not close it as
+    /// idle.</summary>
+    private const int ParkedMilliseconds = 10_000;
 
     private readonly Lock _gate = new();
     private readonly List<ManualResetEventSlim> _parked = [];
@@ -44,6 +45,7 @@ internal sealed class EndpointSchedule(double rate, int endpoint, int endpoints)
     /// <param name="wakeUp">The caller's own.</param>
     public double Take(ManualResetEventSlim wakeUp, CancellationToken token)
     {
+        int stagger;
         lock (_gate)
         {
             if (_waiting < WaitingMax)
@@ -54,9 +56,10 @@ internal sealed class EndpointSchedule(double rate, int endpoint, int endpoints)
 
             wakeUp.Reset();
             _parked.Add(wakeUp);
+            stagger = 37 * _parked.Count % ParkedMilliseconds; // threads that wake up together would delay requests
         }
 
-        bool isWoken = wakeUp.Wait(s_parkedMax, token);
+        bool isWoken = wakeUp.Wait(ParkedMilliseconds + stagger, token);
         lock (_gate)
         {
             _waiting += !isWoken && _parked.Remove(wakeUp) ? 1 : 0; // EndWait counts those that it wakes

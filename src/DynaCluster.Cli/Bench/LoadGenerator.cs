@@ -10,6 +10,9 @@ internal sealed class LoadGenerator
     /// <summary>Bounds how long a sleeping thread overlooks the end of the step.</summary>
     private const double SleepSecondsMax = 0.1;
 
+    /// <summary>The schedule starts when the threads have had this long each to wake up, and a little more.</summary>
+    private const double WakeUpSeconds = 0.0002;
+
     private const int UnsentSlices = 1000;
 
     private static readonly CallFailure s_missingItem = new(200, "MissingItem", "A written item was not found");
@@ -20,13 +23,15 @@ internal sealed class LoadGenerator
     private readonly KeyChooser _keys;
     private readonly StepResult _result;
     private readonly EndpointSchedule[] _schedules;
+
+    /// <summary>For each connection, the seconds after the start at which its last operation ended.</summary>
+    private readonly double[] _lastDone;
     private readonly TaskCompletionSource _started = new();
     private readonly TaskCompletionSource _ended = new();
     private int _connected;
     private int _finished;
     private long _begun;
     private TimeSpan _cpuBefore;
-    private double _seconds;
 
     /// <summary>The seconds after the start at which the schedule ends.</summary>
     private double _end;
@@ -37,6 +42,7 @@ internal sealed class LoadGenerator
         _keys = new KeyChooser(step.Mix.Distribution, step.Mix.Keys ?? table.Layout.Items);
         double useful = step.Rate > 0 ? Math.Max(step.Rate, table.Target.Endpoints.Count) : step.Connections;
         _result = new StepResult(step, (int)Math.Min(step.Connections, useful));
+        _lastDone = new double[_result.Connections];
         int endpoints = Math.Min(table.Target.Endpoints.Count, _result.Connections);
         _schedules = [.. Enumerable.Range(0, endpoints).Select(one => new EndpointSchedule(step.Rate, one, endpoints))];
     }
@@ -63,7 +69,7 @@ internal sealed class LoadGenerator
             await LoadThreads.RunAsync(_result.Connections, Work, Tick, _time, token);
         }
 
-        _result.Seconds = _seconds;
+        _result.Seconds = Math.Max(End, _lastDone.Max());
         Array.ForEach(_step.Rate > 0 ? _schedules : [], CountUnsent);
         return _result;
     }
@@ -76,24 +82,25 @@ internal sealed class LoadGenerator
         {
             _ = _table.Keys.Current();
             _cpuBefore = Environment.CpuUsage.TotalTime;
-            _begun = _time.GetTimestamp() + (_time.TimestampFrequency / 20); // the threads need time to wake up
+            double lead = 0.02 + (WakeUpSeconds * _result.Connections);
+            _begun = _time.GetTimestamp() + (long)(lead * _time.TimestampFrequency);
             _started.SetResult();
         }
 
         _started.Task.Wait(token);
-        Send(connection, _step.Rate > 0 ? _schedules[number % _schedules.Length] : null, token);
+        Send(connection, number, token);
         if (Interlocked.Increment(ref _finished) == _result.Connections)
         {
-            (_seconds, _result.Cpu) = (Math.Max(Now, End), Environment.CpuUsage.TotalTime - _cpuBefore);
+            _result.Cpu = Environment.CpuUsage.TotalTime - _cpuBefore;
             _ended.SetResult();
         }
 
         _ended.Task.Wait(token); // closing the connections would delay the last operations
     }
 
-    /// <param name="schedule">Null to send without pauses.</param>
-    private void Send(SignedConnection connection, EndpointSchedule? schedule, CancellationToken token)
+    private void Send(SignedConnection connection, int number, CancellationToken token)
     {
+        EndpointSchedule? schedule = _step.Rate > 0 ? _schedules[number % _schedules.Length] : null;
         Random random = _table.CreateRandom();
         using ManualResetEventSlim wakeUp = new(initialState: false, spinCount: 0);
         for (double free = Now; free < End + _step.Grace.TotalSeconds; free = Now)
@@ -114,7 +121,7 @@ internal sealed class LoadGenerator
 
             LoadOperation operation = _step.Mix.Choose(random);
             CallFailure? failure = Perform(operation, connection, random);
-            double done = Now;
+            double done = _lastDone[number] = Now;
             if (failure is not null)
             {
                 _result.AddFailure(failure, done - sent);
