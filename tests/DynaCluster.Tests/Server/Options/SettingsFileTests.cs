@@ -91,6 +91,8 @@ public sealed class SettingsFileTests : IDisposable
 
     [Theory]
     [InlineData("""{ "prot": 1 }""", "Did you mean \"port\"?")]
+    [InlineData("""{ "transfer-rate": "1KiB" }""", "must be at least 1MiB")]
+    [InlineData("""{ "groups": 129, "hold-level": true }""", "--groups above 128 needs a feature level")]
     [InlineData("""{ "port": 1, "Port": 2 }""", "is a duplicate")]
     [InlineData("""{ "port": [1, 2] }""", "takes one value but has 2")]
     [InlineData("{ \"zone\": \"a\",\n \"port\": many }", "(it is 'many', from my.json, line 2)")]
@@ -142,6 +144,7 @@ public sealed class SettingsFileTests : IDisposable
               "advertise": "db1", "zone": "a", "roles": ["router"], "join": ["h:1", "i:2"],
               "bootstrap": 1, "region": "eu-west-1", "account": "123456789012", "groups": 3, "disk-reserve": "1.5GB",
               "ttl-sweep-interval": "250ms", "ttl-change-interval": "5m", "clock-offset-max": "1.5s",
+              "transfer-rate": "300MiB",
               "region-backlog": "2GiB", "auth": "observe", "certs": "/c", "public-certs": "/p", "first-key": "/f",
               "keyring": "/k", "metrics-token": "/m", "clear-node-port": true, "proxies": ["10.0.0.0/8", "::1"],
               "log-level": "debug", "master-key": ["file:/a,b", "env:KEY"], "kms-keys": ["arn:aws:kms:*"],

@@ -112,7 +112,7 @@ public sealed class OpenFilesTests : IDisposable
             File.Delete(files[files.Length / 2]);
         }
 
-        var refused = Assert.Throws<FolderRefusedException>(() => Open(Resources(s_few), "store"));
+        FolderRefusedException refused = Assert.Throws<FolderRefusedException>(() => Open(Resources(s_few), "store"));
         Assert.Equal(StoreFault.Damaged, refused.Fault);
         Assert.Contains(Path.GetFileNameWithoutExtension(files[files.Length / 2]).TrimStart('0'), refused.Message);
     }
