@@ -10,6 +10,7 @@ using DynaCluster.Bench.Clusters;
 using DynaCluster.Bench.Disk;
 using DynaCluster.Bench.Elasticity;
 using DynaCluster.Bench.Expiry;
+using DynaCluster.Bench.LargeNodes;
 using DynaCluster.Bench.Logs;
 using DynaCluster.Bench.Production;
 using DynaCluster.Bench.Regions;
@@ -290,6 +291,7 @@ RootCommand root = new("Runs DynaCluster's benchmarks. Each result is compared w
     DiskCommand.Create(pairs, seconds, Exit, GraphFile), production.CreateProduction(seconds), production.CreateScale(),
     production.CreateRegression(seconds), production.CreateInterference(seconds), production.CreateLargeTable(seconds),
     VectorCommand.Create(pairs, seconds, Exit, GraphFile), AgingCommand.Create(seconds, Exit),
+    LargeNodeCommand.Create(Exit),
 };
 return await root.Parse(args).InvokeAsync();
 
