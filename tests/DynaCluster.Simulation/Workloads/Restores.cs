@@ -1,11 +1,8 @@
 using DynaCluster.Archive.Formats;
 using DynaCluster.Archive.Journals;
 using DynaCluster.Archive.Reading;
-using DynaCluster.Model;
-using DynaCluster.Model.Changes;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
-using DynaCluster.Model.Tables;
 using DynaCluster.Model.Time;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
@@ -30,7 +27,7 @@ public sealed class Restores(SimulatedCluster cluster, Connection connection, Ru
     private readonly List<(JobResponse Begun, Action<Func<RowKey, ByteString>> Read)> _backups = [];
     private TableDefinition _table = new();
     private SortedDictionary<string, string> _final = [];
-    private List<Change> _changes = [];
+    private ChangeReplay _replay = null!; // set when the checks begin
 
     /// <summary>Enables point-in-time recovery, and returns the table with its new schema version.</summary>
     public async Task<RowTable> ProtectAsync(RowTable table)
@@ -75,8 +72,8 @@ public sealed class Restores(SimulatedCluster cluster, Connection connection, Ru
         SortedDictionary<string, string> restored = await _client.ReadRestoredAsync(restore);
         ulong latest = (await _client.WaitAsync(restore)).Time;
         _final = await _client.ReadTableAsync(_table.Id);
-        _changes = ReadChanges();
-        Compare("the restored table", latest, restored);
+        _replay = new ChangeReplay(cluster, _table, report);
+        _replay.Compare("the restored table", latest, restored);
         void CheckClients(string what, SortedDictionary<string, string> items)
         {
             report.RestoredCount++;
@@ -102,16 +99,16 @@ public sealed class Restores(SimulatedCluster cluster, Connection connection, Ru
             {
                 SortedDictionary<string, string> items = await _client.ReadAsOfAsync(point);
                 CheckClients($"the table as of {time}", items);
-                Compare("the table", time, items);
+                _replay.Compare("the table", time, items);
             }
             catch (ArchiveDamagedException rejected) when (IsInexact(rejected.Message))
             {
                 // The manual promises no content for a rejected time that follows writes with times in the future.
                 SortedDictionary<string, string> items =
                     await _client.ReadAsOfAsync(point with { AllowsInexact = true });
-                if (!_changes.Exists(change => change.CountsAt < time && time <= change.Time))
+                if (!_replay.Changes.Any(change => change.CountsAt < time && time <= change.Time))
                 {
-                    Compare("the inexact table", time, items);
+                    _replay.Compare("the inexact table", time, items);
                 }
             }
         }
@@ -131,7 +128,7 @@ public sealed class Restores(SimulatedCluster cluster, Connection connection, Ru
             {
                 SortedDictionary<string, string> items = await _client.ReadBackupAsync(last = backup);
                 checkClients($"backup {backup.Id.Name}", items);
-                Compare($"backup {backup.Id.Name}", backup.Time, items);
+                _replay.Compare($"backup {backup.Id.Name}", backup.Time, items);
                 read(Lookup(items));
             }
             else if (backup.FailureMessage != ApiErrors.ClockTooFarAhead.Message && !IsInexact(backup.FailureMessage))
@@ -143,7 +140,7 @@ public sealed class Restores(SimulatedCluster cluster, Connection connection, Ru
         if (last is not null)
         {
             JobResponse restore = await _client.BeginRestoreAsync(_table, "restored-backup", last.Id);
-            Compare("the restored backup", last.Time, await _client.ReadRestoredAsync(restore));
+            _replay.Compare("the restored backup", last.Time, await _client.ReadRestoredAsync(restore));
         }
     }
 
@@ -155,56 +152,14 @@ public sealed class Restores(SimulatedCluster cluster, Connection connection, Ru
             .OrderBy(_ => _random.Next()).Take(TimesOfEachKind);
         IEnumerable<ulong> resolved = cluster.Archive.Files.Keys
             .Select(key => JournalName.Parse(timeline, Path.GetFileName(key))?.To.Resolved).OfType<ulong>();
-        ulong end = _changes.Select(static change => change.Time).Append(since).Max();
+        ulong end = _replay.Changes.Select(static change => change.Time).Append(since).Max();
         return
         [
-            .. Some(_changes.Select(change => HybridTime.Of(HybridTime.Milliseconds(change.Time) + _random.Next(30)))),
-            .. Some(_changes.Select(change => change.Time + (ulong)_random.Next(2))),
+            .. Some(_replay.Changes.Select(
+                change => HybridTime.Of(HybridTime.Milliseconds(change.Time) + _random.Next(30)))),
+            .. Some(_replay.Changes.Select(change => change.Time + (ulong)_random.Next(2))),
             .. Some(resolved.Where(time => time <= end)),
         ];
-    }
-
-    private List<Change> ReadChanges()
-    {
-        TableSchema schema = TableSchemas.From(_table);
-        List<Change> changes = [];
-        foreach (uint group in cluster.DataGroups)
-        {
-            foreach ((ChangeOffset place, byte[] bytes) in cluster.Changes.Of(group, _table.Id))
-            {
-                ChangeRecord record = new(bytes);
-                DateTimeOffset applied = cluster.Changes.AppliedAt(group, place);
-                bool isFuture = HybridTime.Milliseconds(record.CommitTime)
-                    > (applied + Limits.ClockResetLead).ToUnixTimeMilliseconds();
-                changes.Add(new Change(
-                    Convert.ToHexString(ItemExtracts.StorageKey(schema, record.Keyed).AsSpan(sizeof(uint))),
-                    record.CommitTime,
-                    isFuture ? HybridTime.Of(applied.ToUnixTimeMilliseconds()) : record.CommitTime,
-                    Convert.ToHexString(record.NewImage.Encoded)));
-            }
-        }
-
-        return changes;
-    }
-
-    /// <summary>The table was empty when its recording began, so replaying its changes gives the expected items.
-    /// </summary>
-    private void Compare(string what, ulong time, SortedDictionary<string, string> found)
-    {
-        SortedDictionary<string, string> expected = [];
-        foreach ((string key, _, _, string item) in _changes.Where(change => change.CountsAt < time))
-        {
-            expected.Remove(key);
-            if (item.Length > 0)
-            {
-                expected.Add(key, item);
-            }
-        }
-
-        if (DerivedState.Difference(expected, found) is { } difference)
-        {
-            report.Find(Checker.Restores, $"{what} as of {time}: {difference}");
-        }
     }
 
     private static Func<RowKey, ByteString> Lookup(SortedDictionary<string, string> items)
@@ -213,9 +168,4 @@ public sealed class Restores(SimulatedCluster cluster, Connection connection, Ru
             .ToDictionary(static item => RowTable.KeyOf(new MapView(item)), static item => ByteString.CopyFrom(item));
         return key => rows.GetValueOrDefault(key, ByteString.Empty);
     }
-
-    /// <param name="Time">Its commit time.</param>
-    /// <param name="CountsAt">The same, unless that is so far in the future that the group sets its clock back. Then
-    /// it is the true time, and the next base copy has the change.</param>
-    private readonly record struct Change(string Key, ulong Time, ulong CountsAt, string New);
 }
