@@ -105,9 +105,20 @@ internal sealed class ClusterArchive(JobContext context) : IObjectStore
                 || (job.Source is { IsLost: false } source && source.Directory == directory)));
         Require(!isUsed, $"delete {directory}", "a backup or copy stays while a job uses it");
         static bool IsManifest(string name) => name is Manifests.Backup or Manifests.Copy;
+        async Task<bool> HasBackupAsync() => await GetAsync($"{directory}/{Manifests.Backup}", 0, 1, token) is not null;
         string[] names = [.. (await ListAsync(directory, token)).Where(static name => !name.EndsWith('/'))];
-        if (!await TryDeleteAsync(directory, names.OrderByDescending(IsManifest), token) && names.Any(IsManifest)
-            && !names.Contains(Manifests.Deleted))
+
+        // No sweep deletes a backup's manifest that is left. A listing may lag, and a share that has just been
+        // unmounted accepts every delete.
+        names = !names.Any(IsManifest) && await HasBackupAsync() ? [.. names, Manifests.Backup] : names;
+        if (await TryDeleteAsync(directory, names.OrderByDescending(IsManifest), token))
+        {
+            if (names.Contains(Manifests.Backup) && await HasBackupAsync())
+            {
+                throw new IOException($"{directory}/{Manifests.Backup} still exists after its deletion.");
+            }
+        }
+        else if (names.Any(IsManifest) && !names.Contains(Manifests.Deleted))
         {
             await PutAsync($"{directory}/{Manifests.Deleted}", "deleted\n"u8.ToArray(), token);
         }
