@@ -28,4 +28,7 @@ public static partial class Limits
     public static readonly TimeSpan BackupIntervalMin = TimeSpan.FromMinutes(1);
 
     public static readonly TimeSpan BackupIntervalMax = TimeSpan.FromDays(366);
+
+    /// <summary>No new incremental backup refers to a full one of this age.</summary>
+    public static readonly TimeSpan FullBackupAgeMax = TimeSpan.FromDays(30);
 }

@@ -38,6 +38,7 @@ public static class FeatureLevels
         Add(22, "claims to promotions, the handover of tokens, rewinds with Denies and patterns for GitHub's ids");
     public static uint Streams { get; } = Add(23, "shard ids with a time, and longer retention of streams");
     public static uint ManyGroups { get; } = Add(24, "more than 128 partition groups");
+    public static uint Incremental { get; } = Add(25, "incremental backups");
 
     /// <summary>Every level above the lowest, ascending, with the feature that it adds.</summary>
     public static IReadOnlyList<(uint Level, string Feature)> All => s_all;

@@ -45,6 +45,23 @@ public sealed partial class Job
     public long ChangesFromMs => Export?.FromMs ?? Rewind?.FromMs ?? 0;
 }
 
+/// <summary>The details of a backup.</summary>
+public sealed partial class BackupJob
+{
+    /// <summary>The child of a timeline's directory that has the files which backups share. Versions below
+    /// <see cref="FeatureLevels.Incremental"/> delete nothing there.</summary>
+    public const string FullsName = "fulls";
+
+    /// <summary>The backup stores only what differs from an earlier full one.</summary>
+    public bool IsIncremental => Previous is not null;
+
+    /// <summary>Where the files of <see cref="Full"/> are, which is always in the backup's own timeline.</summary>
+    /// <param name="directory">The backup's directory, CLUSTER/TIMELINE/backups/JOB.</param>
+    /// <returns>Null if the backup is self-contained.</returns>
+    public string? FindFullDirectory(string directory)
+        => Full is null ? null : $"{string.Join('/', directory.Split('/')[..^2])}/{FullsName}/{Full.Name}";
+}
+
 /// <summary>The details of a bulk put.</summary>
 public sealed partial class BulkPutJob
 {

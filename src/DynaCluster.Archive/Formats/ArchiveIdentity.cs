@@ -17,8 +17,12 @@ public static partial class ArchiveIdentity
     public const uint SplitFormat = 2;
 
     /// <summary>The format of a manifest or catalog file with a vector index, which an older version would restore as
-    /// a GSI (hazard V5). It is the newest one that this version reads.</summary>
+    /// a GSI (hazard V5).</summary>
     public const uint VectorFormat = 3;
+
+    /// <summary>The format of a manifest that refers to a full backup, whose items an older version would leave out.
+    /// It is the newest one that this version reads.</summary>
+    public const uint IncrementalFormat = 4;
 
     public const string FileName = ObjectStores.IdentityFile;
 

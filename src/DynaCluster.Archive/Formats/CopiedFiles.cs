@@ -48,8 +48,11 @@ internal sealed class CopiedFiles(IObjectStore store)
             samples.AddRange((await store.ListAsync($"{timeline}/catalog", token))
                 .Where(static name => name.AsSpan().IndexOfAny('.', '/') < 0).TakeLast(1)
                 .Select(name => (timeline, $"{timeline}/catalog/{name}")));
-            samples.AddRange((await store.ListDirectoriesAsync($"{timeline}/backups", token))
-                .Select(name => ($"{timeline}/backups/{name}", $"{timeline}/backups/{name}/{Manifests.Backup}")));
+            foreach (string parent in (string[])[$"{timeline}/backups", $"{timeline}/{Protocol.BackupJob.FullsName}"])
+            {
+                samples.AddRange((await store.ListDirectoriesAsync(parent, token))
+                    .Select(name => ($"{parent}/{name}", $"{parent}/{name}/{Manifests.Backup}")));
+            }
         }
 
         return samples;

@@ -20,7 +20,7 @@ public sealed class DataFileWriter(IObjectStore store, string directory, string 
 
     public void Add(in ArchiveRecord record)
     {
-        _blocks.Add(new ArchiveRecord(record.Key, record.New));
+        _blocks.Add(new ArchiveRecord(record.Key, record.New) { Index = record.Index });
         _lastKey = record.Key;
         _items++;
     }

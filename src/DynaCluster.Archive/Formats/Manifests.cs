@@ -22,7 +22,9 @@ public static class Manifests
 
     public static Task WriteAsync(IObjectStore store, string file, ArchiveManifest manifest, CancellationToken token)
     {
-        manifest.Format = manifest.MinimumReader = ArchiveIdentity.FormatOf(manifest.Table);
+        manifest.Format = manifest.MinimumReader = manifest.Backup?.Full is null
+            ? ArchiveIdentity.FormatOf(manifest.Table)
+            : ArchiveIdentity.IncrementalFormat;
         byte[] json = Encoding.UTF8.GetBytes(JsonFormatter.Default.Format(manifest));
         return store.PutAsync(file, (byte[])[.. PrefixOf(json), .. json, .. Suffix], token);
     }

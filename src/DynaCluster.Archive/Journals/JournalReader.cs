@@ -29,6 +29,9 @@ public sealed class JournalReader(IObjectStore store, string timeline, TableDefi
     /// <inheritdoc cref="Reading.PointInTime.Index"/>
     public JournalIndex? Index { get; init; }
 
+    /// <inheritdoc cref="Reading.PointInTime.IndexedBefore"/>
+    public ulong IndexedBefore { get; init; }
+
     /// <summary>Returns at least all changes before the time, and all that the copy may contain.</summary>
     /// <param name="skipsBefore">Files that end before this time are not read.</param>
     /// <exception cref="ArchiveDamagedException">The journal does not cover the time exactly.</exception>
@@ -79,6 +82,7 @@ public sealed class JournalReader(IObjectStore store, string timeline, TableDefi
                 IsLatest = IsLatest,
                 ExactTimes = ExactTimes,
                 Index = Index,
+                IndexedBefore = IndexedBefore,
             };
             await foreach (ArchiveRecord change in reader.ReadAsync(time, skipsBefore, token))
             {
@@ -133,7 +137,7 @@ public sealed class JournalReader(IObjectStore store, string timeline, TableDefi
     /// <summary>The last file is always needed, because it lists the splits. So are all files if the time must be
     /// exact, because each has inexact intervals.</summary>
     private async Task<JournalStart?> LoadIfNeededAsync(JournalName name, bool isLast, CancellationToken token)
-        => Index is null || isLast || !AllowsInexact || ExactTimes.Count > 0
+        => Index is null || isLast || (!AllowsInexact && name.To.Time >= IndexedBefore) || ExactTimes.Count > 0
             ? await LoadStartAsync(store, name, token)
             : await Index.LoadIfNeededAsync(name, table.Id, () => LoadStartAsync(store, name, token), token);
 

@@ -22,6 +22,9 @@ public sealed class TableAsOf(IObjectStore store, SortSpace space, string direct
     /// <summary>Null for a backup, whose corrections were computed when it was made.</summary>
     public PointInTime? Point { get; init; }
 
+    /// <summary>The same range of the full backup that takes the place of the files; null if there is none.</summary>
+    public TableAsOf? Full { get; init; }
+
     /// <summary>The range as the manifest lists it.</summary>
     public ArchiveRange Range => range;
 
@@ -36,6 +39,7 @@ public sealed class TableAsOf(IObjectStore store, SortSpace space, string direct
             await Journal(Point).ReadAsync(Point.Time, 0, token).LongCountAsync(token);
         }
 
+        await (Full?.CheckAsync(token) ?? Task.CompletedTask);
         foreach (ArchiveFile file in range.Files.Concat(range.Corrections))
         {
             await DataFiles.LoadAsync(store, directory, file, token);
@@ -65,8 +69,8 @@ public sealed class TableAsOf(IObjectStore store, SortSpace space, string direct
         await using IAsyncEnumerator<ArchiveRecord> corrections = (Point is null
             ? DataFiles.ReadAsync(store, directory, range.Corrections, afterKey, token)
             : ReadCorrectionsAsync(afterKey, token)).GetAsyncEnumerator(token);
-        await using IAsyncEnumerator<ArchiveRecord> copy
-            = DataFiles.ReadAsync(store, directory, range.Files, afterKey, token).GetAsyncEnumerator(token);
+        await using IAsyncEnumerator<ArchiveRecord> copy = (Full?.ReadAsync(afterKey, token)
+            ?? DataFiles.ReadAsync(store, directory, range.Files, afterKey, token)).GetAsyncEnumerator(token);
         bool hasCorrection = await corrections.MoveNextAsync();
         bool hasCopy = await copy.MoveNextAsync();
         while (hasCorrection || hasCopy)
@@ -177,7 +181,7 @@ public sealed class TableAsOf(IObjectStore store, SortSpace space, string direct
         }
     }
 
-    private async IAsyncEnumerable<(ArchiveRecord Change, ulong LateStamp)> ReadKeyedAsync(
+    internal async IAsyncEnumerable<(ArchiveRecord Change, ulong LateStamp)> ReadKeyedAsync(
         PointInTime point, ulong start, ReadOnlyMemory<byte> afterKey, [EnumeratorCancellation] CancellationToken token)
     {
         byte[] partition = Encoding.UTF8.GetBytes(point.Table.PartitionKey.Name);
@@ -200,6 +204,7 @@ public sealed class TableAsOf(IObjectStore store, SortSpace space, string direct
             ExactTimes = point.ExactTimes,
             ListsFrom = point.ListsFrom,
             Index = point.Index,
+            IndexedBefore = point.IndexedBefore,
         };
 }
 
@@ -220,4 +225,7 @@ public sealed record PointInTime(string Timeline, TableDefinition Table, ulong T
 
     /// <summary>Lets a reader omit the files that do not concern its table; null to read all.</summary>
     public JournalIndex? Index { get; init; }
+
+    /// <summary>If the time must be exact, the index applies only to the files that end before this time.</summary>
+    public ulong IndexedBefore { get; init; }
 }

@@ -147,6 +147,7 @@ internal sealed class HoldingSampler(Coordinators coordinators, CapacityContext 
     private async Task<Dictionary<uint, TableHoldings>?> ListBackupsAsync(string table, CancellationToken token)
     {
         Dictionary<uint, TableHoldings> tables = [];
+        HashSet<JobId> fulls = []; // their files count once, also after the full backup itself is deleted
         JobQuery query = new() { Id = new JobId { Kind = JobKind.Backup }, Limit = int.MaxValue, TableName = table };
         Outcome<JobResponse> page;
         while ((page = await context.AskAsync(new JobRequest { Query = query }, token))
@@ -162,7 +163,9 @@ internal sealed class HoldingSampler(Coordinators coordinators, CapacityContext 
                     IsDeleted = true,
                     Resources = { new Holdings() },
                 });
-                tables[job.Table.Id].Resources[0].BackupBytes += job.StoredBytes;
+                tables[job.Table.Id].Resources[0].BackupBytes +=
+                    (job.Id.Equals(job.Backup.Full) ? 0 : job.StoredBytes)
+                    + (job.Backup.Full is { } full && fulls.Add(full) ? job.Backup.FullBytes : 0);
             }
 
             query = new JobQuery(query) { Id = jobs[^1].Id };

@@ -21,7 +21,7 @@ namespace DynaCluster.Jobs.Backups;
 /// assembled from the last checkpoints. A user's backup also gets the corrections that bring its files to its time. A
 /// system backup is read from the archive, so its files are exact already.
 /// </summary>
-internal sealed class CopyHandler(
+internal sealed partial class CopyHandler(
     JobContext context, ClusterArchive archive, TimelineGuard guard, JournalArchiver journals, ArchiveSources sources)
     : JobHandler
 {
@@ -30,7 +30,15 @@ internal sealed class CopyHandler(
 
     private readonly JournalIndex _index = new(context.Time, context.Settings.VerifyInterval / ReadsPerInterval);
 
-    public override void ReleaseUnused(CatalogSnapshot catalog) => _index.Expire();
+    public override void ReleaseUnused(CatalogSnapshot catalog)
+    {
+        _index.Expire();
+        foreach (JobId id in _previous.Keys.Except(
+            catalog.Jobs.Where(static job => job.Phase == JobPhase.Checking).Select(static job => job.Id)))
+        {
+            _previous.TryRemove(id, out _);
+        }
+    }
 
     public override async Task RunPartAsync(PartRun run, CancellationToken token)
     {
@@ -43,6 +51,12 @@ internal sealed class CopyHandler(
             return;
         }
 
+        if (job.Backup is { IsIncremental: true })
+        {
+            await RunIncrementAsync(run, token);
+            return;
+        }
+
         ArchiveRange range = await LoadCheckpointAsync(job, part, token);
         using DataFileWriter files = NewWriter(job, $"{part.Group}-data");
         IAsyncEnumerable<ArchiveRecord> items = job.Source is null
@@ -52,15 +66,7 @@ internal sealed class CopyHandler(
         {
             files.Add(item);
             run.Count(item);
-            if (files.IsFull)
-            {
-                await files.FlushAsync(range.Files, token);
-                if (run.IsNoteDue)
-                {
-                    await SaveCheckpointAsync(run, range, token);
-                    await run.NoteAsync(item.Key, token);
-                }
-            }
+            await (files.IsFull ? EndFileAsync(run, files, range, item.Key, token) : Task.CompletedTask);
         }
 
         await files.FlushAsync(range.Files, token);
@@ -81,31 +87,54 @@ internal sealed class CopyHandler(
             return JobPhase.Completed;
         }
 
-        string name = job.Backup is null ? Manifests.Copy : Manifests.Backup;
-        if (await Manifests.FindAsync(archive, $"{job.Directory}/{name}", token) is not { } manifest)
+        if (job.Backup?.Full is not null)
         {
-            manifest = new ArchiveManifest { Id = job.Id, Table = job.Table, Time = job.Time, Backup = job.Backup };
-            foreach (JobPart part in job.Parts)
-            {
-                manifest.Ranges.Add(await LoadCheckpointAsync(job, part, token));
-            }
+            return await FinishSharingAsync(job, token);
+        }
 
-            await Manifests.WriteAsync(archive, $"{job.Directory}/{name}", manifest, token);
+        await CommitAsync(job, job.Directory, () => AssembleAsync(job, token), token);
+        return job.BaseCopy is { Compares: true } ? JobPhase.Comparing : JobPhase.Completed;
+    }
+
+    /// <summary>Where a job writes its data files and checkpoints.</summary>
+    private static string DirectoryOf(Job job)
+        => (job.Backup is { IsIncremental: false } ? job.Backup.FindFullDirectory(job.Directory) : null)
+            ?? job.Directory;
+
+    private async Task<ArchiveManifest> AssembleAsync(Job job, CancellationToken token)
+    {
+        ArchiveManifest manifest = new() { Id = job.Id, Table = job.Table, Time = job.Time, Backup = job.Backup };
+        foreach (JobPart part in job.Parts)
+        {
+            manifest.Ranges.Add(await LoadCheckpointAsync(job, part, token));
+        }
+
+        return manifest;
+    }
+
+    /// <summary>Writes a directory's manifest, unless an earlier attempt has done so.</summary>
+    private async Task<ArchiveManifest> CommitAsync(
+        Job job, string directory, Func<Task<ArchiveManifest>> create, CancellationToken token)
+    {
+        string name = job.Backup is null ? Manifests.Copy : Manifests.Backup;
+        if (await Manifests.FindAsync(archive, $"{directory}/{name}", token) is not { } manifest)
+        {
+            await Manifests.WriteAsync(archive, $"{directory}/{name}", manifest = await create(), token);
         }
 
         // What the manifest does not list are checkpoints, and the files of interrupted attempts.
         await guard.ConfirmAsync(token);
-        IEnumerable<string> unused = (await archive.ListAsync(job.Directory, token)).Except(
+        IEnumerable<string> unused = (await archive.ListAsync(directory, token)).Except(
             manifest.Ranges.SelectMany(static range => range.Files.Concat(range.Corrections))
                 .Select(static file => file.Name).Append(name));
         if (context.Log.Allows(
             job.Parts.All(part => manifest.Ranges.Any(range => range.Group == part.Group)),
-            $"delete the unlisted files in {job.Directory}", "a manifest lists every part of its job"))
+            $"delete the unlisted files in {directory}", "a manifest lists every part of its job"))
         {
-            await archive.TryDeleteAsync(job.Directory, unused, token);
+            await archive.TryDeleteAsync(directory, unused, token);
         }
 
-        return job.BaseCopy is { Compares: true } ? JobPhase.Comparing : JobPhase.Completed;
+        return manifest;
     }
 
     private async IAsyncEnumerable<ArchiveRecord> ReadLiveAsync(
@@ -163,7 +192,7 @@ internal sealed class CopyHandler(
     private async Task CorrectAsync(PartRun run, ArchiveRange range, ulong listsFrom, CancellationToken token)
     {
         Job job = run.Job;
-        TableAsOf copy = new(archive, context.SortSpace, job.Directory, range)
+        TableAsOf copy = new(archive, context.SortSpace, DirectoryOf(job), range)
         {
             Point = new PointInTime(CopyComparison.TimelineOf(job), job.Table, job.Time)
             {
@@ -189,19 +218,30 @@ internal sealed class CopyHandler(
 
         // A restore compares its count with the manifest, so the count must be that of the corrected files.
         (run.Part.Items, run.Part.Bytes) = (0, 0);
-        TableAsOf corrected = new(archive, context.SortSpace, job.Directory, range);
+        TableAsOf corrected = new(archive, context.SortSpace, DirectoryOf(job), range);
         await foreach (ArchiveRecord item in context.PaceAsync(corrected.ReadAsync(default, token), token))
         {
             run.Count(item);
         }
     }
 
+    private async Task EndFileAsync(
+        PartRun run, DataFileWriter files, ArchiveRange range, ReadOnlyMemory<byte> lastKey, CancellationToken token)
+    {
+        await files.FlushAsync(run.Job.Backup is { IsIncremental: true } ? range.Corrections : range.Files, token);
+        if (run.IsNoteDue)
+        {
+            await SaveCheckpointAsync(run, range, token);
+            await run.NoteAsync(lastKey, token);
+        }
+    }
+
     private DataFileWriter NewWriter(Job job, string prefix)
-        => new(archive, job.Directory, prefix, context.NewRandom()) { FileBytes = context.Settings.FileBytes };
+        => new(archive, DirectoryOf(job), prefix, context.NewRandom()) { FileBytes = context.Settings.FileBytes };
 
     private async Task<ArchiveRange> LoadCheckpointAsync(Job job, JobPart part, CancellationToken token)
     {
-        string key = $"{job.Directory}/{part.Checkpoint}";
+        string key = $"{DirectoryOf(job)}/{part.Checkpoint}";
         return part.Checkpoint.Length == 0
             ? new ArchiveRange
             {
@@ -209,6 +249,8 @@ internal sealed class CopyHandler(
                 LowHash = part.LowHash,
                 HighHash = part.HighHash,
                 StartIndex = part.StartIndex,
+                Items = part.Items,
+                Bytes = part.Bytes,
             }
             : ArchiveRange.Parser.ParseFrom(
                 Blocks.Decode(await archive.GetAsync(key, token) ?? throw ArchiveDamagedException.Missing(key), key));
@@ -217,9 +259,13 @@ internal sealed class CopyHandler(
     private Task SaveCheckpointAsync(PartRun run, ArchiveRange range, CancellationToken token)
     {
         JobPart part = run.Part;
-        (range.Items, range.Bytes) = (part.Items, part.Bytes);
+        if (run.Job.Backup is not { IsIncremental: true })
+        {
+            (range.Items, range.Bytes) = (part.Items, part.Bytes);
+        }
+
         part.StoredBytes = range.Files.Concat(range.Corrections).Sum(static file => file.Length);
         part.Checkpoint = $"{part.Group}-checkpoint-{context.NewRandom().NextInt64():x16}";
-        return archive.PutAsync($"{run.Job.Directory}/{part.Checkpoint}", Blocks.Encode(range.ToByteArray()), token);
+        return archive.PutAsync($"{DirectoryOf(run.Job)}/{part.Checkpoint}", Blocks.Encode(range.ToByteArray()), token);
     }
 }

@@ -24,12 +24,10 @@ internal sealed class VerifyHandler(JobContext context, ArchiveSources sources) 
         run.CheckCount(source);
     }
 
-    /// <summary>The backups whose last verification did not succeed.</summary>
-    public static async Task<HashSet<JobId>> FindFailedAsync(JobContext context, CancellationToken token) =>
+    /// <summary>Oldest first. One that a wrong clock has dated into the future is older than the others.</summary>
+    public static async Task<List<Job>> ListAsync(JobContext context, CancellationToken token) =>
     [
         .. (await context.Summaries.ListAsync(JobKind.Verify, token))
-            .Where(static job => job is { IsActive: false, Source.Backup: not null })
-            .GroupBy(static job => job.Source.Backup).Where(static jobs => jobs.Last().FailureMessage.Length > 0)
-            .Select(static jobs => jobs.Key),
+            .OrderByDescending(job => context.IsInFuture(job.Id.CreatedAtMs)),
     ];
 }

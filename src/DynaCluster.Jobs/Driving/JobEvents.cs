@@ -17,6 +17,16 @@ internal static partial class JobEvents
         Message = "The {Job} of table {Table} is complete, with {Items} items")]
     public static partial void JobCompleted(this ILogger log, string job, string table, long items);
 
+    [LoggerMessage(EventName = "IncrementGivenUp", Level = LogLevel.Warning,
+        Message = "The scheduled backup of table {Table} becomes a full one, because its changes cannot be read: "
+            + "{Reason}")]
+    public static partial void IncrementGivenUp(this ILogger log, string table, string reason);
+
+    [LoggerMessage(EventName = "FullBackupKept", Level = LogLevel.Warning,
+        Message = "The files of a deleted full backup stay in the archive, because {Directory} may need them, although "
+            + "it is not a backup of this cluster. If you do not need that directory, delete it")]
+    public static partial void FullBackupKept(this ILogger log, string directory);
+
     [LoggerMessage(EventName = "ArchiveUnusable", Level = LogLevel.Warning,
         Message = "This node cannot use the archive {Location}: {Reason}")]
     public static partial void ArchiveUnusable(this ILogger log, string location, string reason);

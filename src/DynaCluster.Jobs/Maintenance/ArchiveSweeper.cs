@@ -10,8 +10,9 @@ using DynaCluster.Telemetry;
 
 namespace DynaCluster.Jobs.Maintenance;
 
-/// <summary>Deletes the base copies and journal files that no recovery window and no job needs, and the files that
-/// crashed jobs left. It runs on the catalog's leader, and only within the cluster's current timeline.</summary>
+/// <summary>Deletes the base copies and journal files that no recovery window and no job needs, the files of full
+/// backups that no backup needs, and the files that crashed jobs left. It runs on the catalog's leader, and only within
+/// the cluster's current timeline.</summary>
 internal sealed class ArchiveSweeper(JobContext context, ClusterArchive archive, TimelineGuard guard)
 {
     /// <summary>For each journal directory, the first needed log index at its last complete sweep.</summary>
@@ -37,7 +38,8 @@ internal sealed class ArchiveSweeper(JobContext context, ClusterArchive archive,
         long oldMs = catalog.Recovery.RetentionTimeMs - (long)context.Settings.SweepInterval.TotalMilliseconds;
         List<(uint Group, long Index)> needed =
         [
-            .. catalog.Jobs.Where(static job => job.Source is null).SelectMany(static job => job.Parts)
+            .. catalog.Jobs.Where(static job => job.Source is null)
+                .SelectMany(static job => job.FullParts.Count > 0 ? job.FullParts : job.Parts)
                 .Select(static part => (part.Group, part.StartIndex)),
         ];
         List<ArchiveManifest> copies = await _copies.SweepAsync(catalog, oldMs, token);
@@ -66,6 +68,7 @@ internal sealed class ArchiveSweeper(JobContext context, ClusterArchive archive,
         }
 
         await SweepLeftoversAsync(catalog, oldMs, token);
+        await (catalog.Recovery.HasUsedFulls ? SweepFullsAsync(timeline, oldMs, token) : Task.CompletedTask);
         string definitions = TimelineGuard.DirectoryOf(timeline);
         await guard.DeleteOldFilesAsync(definitions, await archive.ListAsync(definitions, token), token);
     }
@@ -134,6 +137,58 @@ internal sealed class ArchiveSweeper(JobContext context, ClusterArchive archive,
             {
                 await archive.DiscardAsync(directory, token);
             }
+        }
+    }
+
+    /// <summary>Once no backup needs a full one's files, none can begin to need them.</summary>
+    private async Task SweepFullsAsync(string timeline, long oldMs, CancellationToken token)
+    {
+        (string fulls, string backups) = ($"{timeline}/{BackupJob.FullsName}", $"{timeline}/backups");
+        List<JobId> unneeded =
+        [
+            .. (await archive.ListDirectoriesAsync(fulls, token))
+                .Select(static name => JobId.Parse(JobKind.Backup, name)).OfType<JobId>()
+                .Where(id => id.CreatedAtMs < oldMs),
+        ];
+
+        // A first list is read in pages, so it can miss both a backup and the one that has replaced it meanwhile.
+        Job[] jobs =
+        [
+            .. await context.Summaries.ListAsync(JobKind.Backup, token),
+            .. await context.Summaries.ListAsync(JobKind.Backup, token), .. context.Catalog.Current.Jobs,
+        ];
+        jobs = Array.FindAll(jobs, static job => job.Phase != JobPhase.Failed);
+        HashSet<JobId?> needed = [.. jobs.Select(static job => job.Backup?.Full ?? job.Source?.Full)];
+        unneeded.RemoveAll(needed.Contains);
+
+        // The catalog does not know a backup that an operator has put back, or that a rollback has left.
+        foreach (string name in (unneeded.Count == 0 ? [] : await archive.ListDirectoriesAsync(backups, token))
+            .Except(jobs.Where(static job => job.Backup is not null).Select(static job => job.Id.Name)))
+        {
+            if (unneeded.RemoveAll(await ReadNeedsAsync(backups, name, token)) > 0)
+            {
+                context.Log.FullBackupKept($"{backups}/{name}");
+            }
+        }
+
+        foreach (JobId id in unneeded)
+        {
+            await archive.DiscardAsync($"{fulls}/{id.Name}", token);
+        }
+    }
+
+    /// <returns>Whether a backup needs a full one. A damaged manifest may be repaired, and then need any older one.
+    /// </returns>
+    private async Task<Predicate<JobId>> ReadNeedsAsync(string parent, string name, CancellationToken token)
+    {
+        try
+        {
+            ArchiveManifest? found = await Manifests.FindAsync(archive, $"{parent}/{name}/{Manifests.Backup}", token);
+            return full => full.Equals(found?.Backup?.Full);
+        }
+        catch (ArchiveDamagedException)
+        {
+            return full => string.CompareOrdinal(full.Name, name) <= 0;
         }
     }
 }

@@ -147,7 +147,8 @@ internal sealed class CopySweeper(JobContext context, ClusterArchive archive)
             && later.Ranges.Any(other => other.Group == range.Group && other.StartIndex > range.StartIndex);
 
     private bool IsPinned(uint table) => context.Catalog.Current.Jobs.Any(
-        job => job.IsActive && job.Table.Id == table && (job.BaseCopy is not null || job.Source?.Timeline.Length > 0));
+        job => job.IsActive && job.Table.Id == table
+            && (job.BaseCopy is not null || job.Source?.Timeline.Length > 0 || job.Backup is { IsIncremental: true }));
 
     private async Task<ArchiveManifest?> FindManifestAsync(string file, CancellationToken token)
     {

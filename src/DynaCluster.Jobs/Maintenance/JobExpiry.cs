@@ -37,16 +37,19 @@ internal sealed class JobExpiry(JobContext context, RecoveryPoints points)
                 now.ToUnixTimeMilliseconds(),
                 state.RetentionTimeMs + (long)(CatchUpRate * context.Settings.Period).TotalMilliseconds);
             await context.AskCatalogAsync(new JobRequest { RetentionTimeMs = nowMs }, token);
-            HashSet<JobId> damaged = await VerifyHandler.FindFailedAsync(context, token);
+            BackupVerdicts verdicts = new(await VerifyHandler.ListAsync(context, token));
+            List<Job> backups = await context.Summaries.ListAsync(JobKind.Backup, token);
+            HashSet<JobId> damaged =
+                [.. backups.Where(job => verdicts.FindDamage(job) is not null).Select(static job => job.Id)];
+            points.NoteBackups(backups, damaged);
+
+            // The record of a full backup's last verification is what marks the backups that need its files.
+            HashSet<JobId?> marks =
+                [.. backups.Select(job => job.Backup.Full is { } full ? verdicts.FindLast(full)?.Id : null)];
             foreach (JobKind kind in Enum.GetValues<JobKind>().Except([JobKind.Unspecified, JobKind.BulkPut]))
             {
-                List<Job> jobs = await context.Summaries.ListAsync(kind, token);
-                if (kind == JobKind.Backup)
-                {
-                    points.NoteBackups(jobs.Where(job => !damaged.Contains(job.Id)));
-                }
-
-                foreach (Job job in Expired(jobs, damaged, nowMs))
+                List<Job> jobs = kind == JobKind.Backup ? backups : await context.Summaries.ListAsync(kind, token);
+                foreach (Job job in Expired(jobs, damaged, nowMs).Where(job => !marks.Contains(job.Id)))
                 {
                     await DeleteAsync(job, token);
                 }

@@ -13,16 +13,25 @@ internal sealed class RecoveryPoints(JobContext context)
     private static readonly TimeSpan s_unprotectedAge = TimeSpan.FromHours(26);
 
     private volatile Dictionary<uint, long>? _backupsMs;
+    private volatile int _damagedCount;
     private long _archivedMs;
+
+    /// <summary>The available backups that have failed a verification; 0 unless this node leads the catalog.</summary>
+    public int DamagedBackups => context.Cluster.Leads(0) ? _damagedCount : 0;
 
     /// <param name="groups">The states of all groups.</param>
     public void NoteJournals(IEnumerable<JournalState?> groups) => Volatile.Write(
         ref _archivedMs, HybridTime.Milliseconds(groups.Min(static group => group?.Archived.Resolved ?? 0)));
 
-    /// <param name="usable">All backups that are not known to be damaged.</param>
-    public void NoteBackups(IEnumerable<Job> usable) => _backupsMs = usable
-        .Where(static job => job.Phase == JobPhase.Completed).GroupBy(static job => job.Table.Id)
-        .ToDictionary(static one => one.Key, static one => HybridTime.Milliseconds(one.Max(static job => job.Time)));
+    /// <param name="damaged">The backups whose last verification, or that of their full backup, failed.</param>
+    public void NoteBackups(IEnumerable<Job> backups, HashSet<JobId> damaged)
+    {
+        ILookup<bool, Job> byDamage =
+            backups.Where(static job => job.Phase == JobPhase.Completed).ToLookup(job => damaged.Contains(job.Id));
+        _damagedCount = byDamage[true].Count();
+        _backupsMs = byDamage[false].GroupBy(static job => job.Table.Id).ToDictionary(
+            static one => one.Key, static one => HybridTime.Milliseconds(one.Max(static job => job.Time)));
+    }
 
     /// <summary>The age of each table's newest recovery point, or of the table if it has none, and the age that its
     /// settings should not let it exceed. A table is left out while that is unknown.</summary>

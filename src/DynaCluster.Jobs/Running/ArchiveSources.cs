@@ -46,18 +46,23 @@ internal sealed class ArchiveSources(JobContext context, ClusterArchive archive,
     {
         (string directory, ArchiveManifest manifest) = await FindAsync(job, token);
         (JobSource source, (ulong low, ulong high)) = (job.Source, hashes);
-        PointInTime? point = source.Timeline.Length == 0
-            ? null
-            : new PointInTime(source.Timeline, manifest.Table, job.Time, source.AllowsInexact)
-            {
-                IsLatest = source.IsLatest,
-                Index = index,
-                ListsFrom = index is null ? 0 : manifest.Time - Math.Min(manifest.Time, s_markerLead),
-            };
-        List<TableAsOf> parts = [];
-        foreach (ArchiveRange range in manifest.Ranges.Where(one => one.LowHash <= high && one.HighHash >= low))
+        bool Overlaps(ArchiveRange range) => range.LowHash <= high && range.HighHash >= low;
+        if (source.Timeline.Length == 0)
         {
-            if (point is not null && !source.IsLost)
+            TableAsOf[] all = await FullBackups.OpenAsync(archive, context.SortSpace, directory, manifest, token);
+            return new HashRangeAsOf(Array.FindAll(all, part => Overlaps(part.Range)), low, high);
+        }
+
+        PointInTime point = new(source.Timeline, manifest.Table, job.Time, source.AllowsInexact)
+        {
+            IsLatest = source.IsLatest,
+            Index = index,
+            ListsFrom = index is null ? 0 : manifest.Time - Math.Min(manifest.Time, s_markerLead),
+        };
+        List<TableAsOf> parts = [];
+        foreach (ArchiveRange range in manifest.Ranges.Where(Overlaps))
+        {
+            if (!source.IsLost)
             {
                 await journals.FlushAsync(source.Timeline, range, job.Time, startTime: null, token);
             }

@@ -15,6 +15,9 @@ internal abstract class JobHandler
     /// <summary>The phase in which the job's parts start.</summary>
     public virtual JobPhase FirstPhase => JobPhase.Running;
 
+    /// <summary>May change the first phase and the parts of a job whose time has just been fixed.</summary>
+    public virtual Task PrepareAsync(Job next, CancellationToken token) => Task.CompletedTask;
+
     /// <summary>Does the rest of one part in the job's current phase, and updates the part's progress.</summary>
     public abstract Task RunPartAsync(PartRun run, CancellationToken token);
 

@@ -97,6 +97,7 @@ internal sealed class JobRunner(
     {
         Job next = await starter.StartAsync(job, token);
         next.Phase = handlers[job.Id.Kind].FirstPhase;
+        await handlers[job.Id.Kind].PrepareAsync(next, token);
         await NoteAsync(job, new JobNote { Next = next }, token);
     }
 
@@ -159,7 +160,9 @@ internal sealed class JobRunner(
 
         bool isBug = failure is not (ArchiveDamagedException or JobFailedException or ApiException);
         NoteFailure(job, message, isBug ? failure : null);
-        string code = (failure as JobFailedException)?.Code ?? "";
+        string code = failure is ArchiveDamagedException && job.Id.Kind == JobKind.Verify
+            ? BackupVerdicts.Damaged
+            : (failure as JobFailedException)?.Code ?? "";
         await NoteAsync(job, new JobNote { FailureCode = code, FailureMessage = message, FailedGroup = group }, token);
     }
 

@@ -67,6 +67,12 @@ internal sealed class JobStarter(JobContext context, JournalArchiver journals, A
             (part.StartIndex, part.StartTime) = (response.Marker.Index, response.Marker.Time);
         }
 
+        if (job.Backup?.Full is not null)
+        {
+            job.Backup.StartTime = job.Parts.Min(static part => part.StartTime);
+            job.Backup.ClockResets = ClockRecovery.CountResets(first);
+        }
+
         job.BaseCopy?.ClockResets = ClockRecovery.CountResets(first);
         job.BaseCopy?.JournalBytes = first.SelectMany(static response => response.State.ArchivedBytes)
             .Where(total => total.Table == job.Table.Id).Sum(static total => total.Bytes);

@@ -64,20 +64,22 @@ internal sealed class ArchiveFileCheck(JobContext context, ClusterArchive archiv
 
     private async Task<IEnumerable<string>> CheckBackupsAsync(CancellationToken token)
     {
+        static IEnumerable<string> DirectoriesOf(Job job)
+            => new[] { job.Directory, job.Backup.FindFullDirectory(job.Directory) }.OfType<string>();
         async Task CheckAsync(string directory) => await CheckDataAsync(
             directory, await Manifests.ReadAsync(archive, $"{directory}/{Manifests.Backup}", token), token);
-        Dictionary<JobId, string?> damage = await (await ListBackupsAsync(token)).ToAsyncEnumerable()
-            .LoadAheadAsync(async job => (job.Id, await FindDamageAsync(CheckAsync(job.Directory))))
+        Dictionary<string, string?> found = await (await ListBackupsAsync(token)).SelectMany(DirectoriesOf).Distinct()
+            .ToAsyncEnumerable().LoadAheadAsync(async one => (one, await FindDamageAsync(CheckAsync(one))))
             .ToDictionaryAsync(cancellationToken: token);
-        foreach (JobId id in await VerifyHandler.FindFailedAsync(context, token))
-        {
-            damage[id] = $"It failed its verification. Repair it, and run `dyna backup verify {id.Name}`.";
-        }
+        BackupVerdicts verdicts = new(await VerifyHandler.ListAsync(context, token));
 
         // A backup that was deleted meanwhile is no longer listed.
         return from job in await ListBackupsAsync(token)
-               where damage.GetValueOrDefault(job.Id) is not null
-               select $"The backup {job.Id.Name} of {job.Table.Name} cannot be restored. {damage[job.Id]} If a file "
+               let damage = verdicts.FindDamage(job) is null
+                   ? DirectoriesOf(job).Select(one => found.GetValueOrDefault(one)).OfType<string>().FirstOrDefault()
+                   : $"It failed its verification. Repair it, and run `dyna backup verify {job.Id.Name}`."
+               where damage is not null
+               select $"The backup {job.Id.Name} of {job.Table.Name} cannot be restored. {damage} If a file "
                    + $"is lost, create a new backup and run `dyna backup delete {job.Id.Name}`.";
     }
 

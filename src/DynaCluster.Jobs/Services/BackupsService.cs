@@ -35,6 +35,7 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
                 Location = archive.Location,
                 Timeline = state.Timeline,
                 DefaultProtection = catalog.Cluster.DefaultProtection,
+                AllowsIncremental = catalog.Reaches(FeatureLevels.Incremental),
                 Problem = RecoveryFacts.CheckArchive(state, catalog.Nodes.Values)?.Message ?? "",
                 Nodes = { RecoveryFacts.StorageNodes(catalog.Nodes.Values).Select(node => Report(state, id, node.Id)) },
                 Tables =
@@ -65,8 +66,13 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
         },
         static refusal => new ArchiveStatusResponse { Refusal = refusal });
 
-    public Task<JobsResponse> AskAsync(JobRequest request, CancellationToken token)
-        => TryAsync(() => Task.FromResult(request), token);
+    /// <summary>An older leader of the catalog would accept an incremental schedule, and make full backups.</summary>
+    public Task<JobsResponse> AskAsync(JobRequest request, CancellationToken token) => TryAsync(
+        () => (request.Schedule?.Schedule ?? request.DefaultProtection?.Schedule) is { IsIncremental: true }
+            && context.Catalog.Current.Nodes.Values.Require(FeatureLevels.Incremental) is { } unsupported
+            ? throw new ApiException(unsupported)
+            : Task.FromResult(request),
+        token);
 
     public Task<JobsResponse> BeginVerifyAsync(
         BeginVerifyRequest request, RequestOrigin? origin, CancellationToken token)

@@ -40,6 +40,12 @@ public sealed class JobMetrics(JobContext context, JobService jobs)
         meter.Observe(MetricList.BulkPutRecords, () => Enum.GetValues<RecordOutcome>().Select(outcome => Instruments.Of(
             jobs.BulkPuts.Counts.Records.GetValueOrDefault(outcome), outcome.ToString().ToLowerInvariant())));
         meter.Observe(OperationMetricList.RewoundItems, () => jobs.Rewinds.RestoredItems);
+        meter.Observe(OperationMetricList.IncrementalBackups, () => (IEnumerable<(double, object[])>)
+        [
+            Instruments.Of(jobs.Copies.Written.Full, "full"),
+            Instruments.Of(jobs.Copies.Written.Incremental, "incremental"),
+        ]);
+        meter.Observe(OperationMetricList.DamagedBackups, () => jobs.Points.DamagedBackups);
         meter.Observe(OperationMetricList.RecoveryPointAge, () => jobs.Points.Ages()
             .Select(static point => Instruments.Of(point.Seconds, point.Table)));
         meter.Observe(OperationMetricList.RecoveryPointLimit, () => jobs.Points.Ages()

@@ -21,7 +21,7 @@ public sealed class JobService
         Journals = new JournalArchiver(context, Archive, guard);
         Sources = new ArchiveSources(context, Archive, Journals);
         Sweeper = new ArchiveSweeper(context, Archive, guard);
-        CopyHandler copies = new(context, Archive, guard, Journals, Sources);
+        Copies = new CopyHandler(context, Archive, guard, Journals, Sources);
         Rewinds = new RewindHandler(context, Sources);
         Points = new RecoveryPoints(context);
         Runner = new JobRunner(
@@ -31,8 +31,8 @@ public sealed class JobService
             new JobStarter(context, Journals, Sources),
             new Dictionary<JobKind, JobHandler>
             {
-                [JobKind.Backup] = copies,
-                [JobKind.BaseCopy] = copies,
+                [JobKind.Backup] = Copies,
+                [JobKind.BaseCopy] = Copies,
                 [JobKind.Restore] = new RestoreHandler(context, Sources),
                 [JobKind.Export] = new ExportHandler(context, Archive, guard, Sources),
                 [JobKind.Verify] = new VerifyHandler(context, Sources),
@@ -54,6 +54,7 @@ public sealed class JobService
                 BulkPuts.Tasks,
                 new RecoveryScheduler(context, Points).Tasks,
                 new JobExpiry(context, Points).Tasks,
+                new FullBackupVerifier(context).Tasks,
                 new RetainedRulesExpiry(context).Tasks,
                 Sweeper.Tasks,
                 new ArchiveEncryptor(context, Archive, guard).Tasks,
@@ -69,6 +70,8 @@ public sealed class JobService
     internal BackupsService Service { get; }
 
     internal JournalService Journal { get; }
+
+    internal CopyHandler Copies { get; }
 
     internal RewindHandler Rewinds { get; }
 

@@ -102,6 +102,7 @@ internal sealed class ClusterArchive(JobContext context) : IObjectStore
     {
         bool isUsed = context.Catalog.Current.Jobs.Any(job => job.IsActive
             && ((job.Directory == directory && (job.Backup is not null || job.BaseCopy is not null))
+                || job.Backup?.FindFullDirectory(job.Directory) == directory
                 || (job.Source is { IsLost: false } source && source.Directory == directory)));
         Require(!isUsed, $"delete {directory}", "a backup or copy stays while a job uses it");
         static bool IsManifest(string name) => name is Manifests.Backup or Manifests.Copy;

@@ -15,6 +15,14 @@ public static partial class ApiErrors
         "The cluster has used backups, but this node does not advertise support for them. Run a newer version on "
         + "the node, without --hold-level.");
 
+    public static ApiError NodesLackIncrementalBackups { get; } = Validation(
+        "Incremental backups are not supported until every node runs this version, without --hold-level. See "
+        + "`dyna status`.");
+
+    public static ApiError NodeLacksIncrementalBackups { get; } = Validation(
+        "The cluster has used an incremental backup schedule, but this node does not advertise support for that. Run "
+        + "a newer version on the node, without --hold-level.");
+
     public static ApiError ClockTooFarAhead { get; } = Validation(
         "The clock of a partition group is further ahead than --clock-offset-max allows. Check the nodes' clocks, "
         + "and retry a minute after they are right.");

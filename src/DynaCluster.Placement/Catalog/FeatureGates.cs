@@ -48,6 +48,8 @@ public static class FeatureGates
         new(FeatureLevels.Streams, _ => ApiErrors.NodesKeepStreamsForADay, ApiErrors.NodeLacksStreamsLevel,
             edit => edit.ReadCounters().HasUsedStreamsLevel),
         new(FeatureLevels.ManyGroups, null, ApiErrors.NodeLacksManyGroups, HasManyGroups),
+        new(FeatureLevels.Incremental, _ => ApiErrors.NodesLackIncrementalBackups,
+            ApiErrors.NodeLacksIncrementalBackups, edit => edit.ReadRecovery().HasUsedFulls),
     ];
 
     /// <param name="level">Its row must have an error for requests.</param>

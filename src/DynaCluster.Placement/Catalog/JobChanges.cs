@@ -28,6 +28,7 @@ public sealed class JobChanges
     {
         Job summary = new(job) { Table = new() { Id = job.Table?.Id ?? 0, Name = job.Table?.Name ?? "" } };
         summary.Parts.Clear();
+        summary.FullParts.Clear();
         return summary;
     }
 

@@ -133,6 +133,7 @@ public sealed partial class JobRules
         if (job.Backup is { IsScheduled: true })
         {
             table.BackupSchedule?.LastAtMs = _nowMs;
+            BeginScheduled(job, table);
         }
 
         job.BaseCopy?.Compares &= table.RecoveryWindow.CopiedAtMs != 0;
@@ -156,7 +157,10 @@ public sealed partial class JobRules
         }
 
         (job.Table, job.Time, job.ExpectedBytes) = (backup.Table, backup.Time, backup.Bytes);
-        job.Source = new JobSource { Backup = backup.Id, Directory = backup.Directory };
+        job.Source = job.Source.Full is not null && backup.Backup.FindFullDirectory(backup.Directory) is { } shared
+            ? new JobSource { Directory = shared } // the backup itself can be deleted meanwhile
+            : new JobSource { Backup = backup.Id, Directory = backup.Directory };
+        job.Source.Full = backup.Backup.Full;
         return null;
     }
 

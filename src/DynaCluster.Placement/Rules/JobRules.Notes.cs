@@ -77,6 +77,7 @@ public sealed partial class JobRules
             ReleaseDeletedTable(job);
         }
 
+        next = job.Backup?.Full is null ? next : AdvanceScheduled(job, next, table);
         job.Delay = "";
         if (next.Phase == JobPhase.Completed)
         {
@@ -109,6 +110,11 @@ public sealed partial class JobRules
         job.ExpiredItems = job.Parts.Sum(static part => part.ExpiredItems);
         job.Rewind?.HasDenials = job.Parts.Any(static part => part.HasDenials);
         job.FailureMessage = mismatch;
+        if (job.Backup is { Full: not null, IsIncremental: false })
+        {
+            job.Backup.FullBytes = job.StoredBytes;
+        }
+
         if (job.Restore is { } restore && FindTable(restore.TargetName, restore.Target) is { Loading: true } target)
         {
             TableRules.EndLoading(target);
@@ -154,6 +160,7 @@ public sealed partial class JobRules
         // The record must not expire at once if this node's clock is behind.
         (job.Phase, job.EndedAtMs) = (phase, Math.Max(_nowMs, _state.RetentionTimeMs));
         job.Parts.Clear();
+        job.FullParts.Clear();
         job.Restore?.Settings = null;
         job.Export?.Filter = null;
         job.Rewind?.Caller = null;

@@ -242,11 +242,11 @@ public sealed partial class JobRules(CatalogEdit edit, DateTimeOffset now, Rando
         return new JobResponse();
     }
 
-    private static ApiError? CheckSchedule(BackupSchedule? schedule)
-        => schedule is { Keep: >= 1 and <= Limits.ScheduledBackupsKeptMax }
-            && schedule.IntervalMs >= Limits.BackupIntervalMin.TotalMilliseconds
-            ? null
-            : ApiErrors.ScheduleInvalid;
+    private ApiError? CheckSchedule(BackupSchedule? schedule)
+        => schedule is not { Keep: >= 1 and <= Limits.ScheduledBackupsKeptMax }
+            || schedule.IntervalMs < Limits.BackupIntervalMin.TotalMilliseconds ? ApiErrors.ScheduleInvalid
+            : schedule.IsIncremental ? edit.ReadNodes().Require(FeatureLevels.Incremental)
+            : null;
 
     private Outcome<JobResponse> ChangeSchedule(ScheduleChange change)
     {

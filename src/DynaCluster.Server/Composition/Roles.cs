@@ -76,8 +76,12 @@ public static class Roles
             KeyringFile = secrets.KeyringFile,
             RequiresCredentials = options.Auth == Protocol.AuthMode.On,
             Throughput = options.Throughput ?? Protocol.ThroughputMode.Off,
-            DefaultProtection =
-                options is { ProtectsNewTables: true, HoldsLevel: false } ? Protocol.DefaultProtection.Standard : null,
+            DefaultProtection = options is not { ProtectsNewTables: true, HoldsLevel: false }
+                ? null
+                : new(Protocol.DefaultProtection.Standard)
+                {
+                    Schedule = { IsIncremental = options.HasIncrementalBackups },
+                },
             Version = ServerVersion.Text,
             HoldsLevel = options.HoldsLevel,
             MapsOnFirstCall = (options.DefersGrpc || options.Local is not null) && options.Join.Count == 0,

@@ -325,6 +325,10 @@ public sealed class ServerHost(ServerOptions options, ProcessLog processLog) : I
         {
             _log.ProtectionDiffers();
         }
+        else if (options.HasIncrementalBackups && cluster.DefaultProtection is { Schedule.IsIncremental: false })
+        {
+            _log.IncrementalDiffers();
+        }
     }
 
     /// <returns>Where it listens.</returns>

@@ -30,6 +30,11 @@ internal static partial class ServerEvents
             + "cluster is created. To turn that on, run: dyna backup defaults --on")]
     public static partial void ProtectionDiffers(this ILogger logger);
 
+    [LoggerMessage(EventName = "IncrementalDiffers", Level = LogLevel.Warning,
+        Message = "New tables get full backups, because --incremental-backups takes effect only when a cluster is "
+            + "created. To change that, run: dyna backup defaults --incremental")]
+    public static partial void IncrementalDiffers(this ILogger logger);
+
     [LoggerMessage(EventId = 2, EventName = "FirstTable", Level = LogLevel.Information,
         Message = "To create a first table, run: {Command}")]
     public static partial void FirstTable(this ILogger logger, string command);

@@ -100,6 +100,7 @@ public static class ConfigPrinter
         }
 
         writer.WriteBoolean(OptionTable.ProtectNewTables.Name, options.ProtectsNewTables);
+        writer.WriteBoolean(OptionTable.IncrementalBackups.Name, options.HasIncrementalBackups);
         writer.WriteNumber(OptionTable.StopDelay.Name, (decimal)options.StopDelay.TotalSeconds);
     }
 

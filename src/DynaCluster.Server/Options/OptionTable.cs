@@ -206,6 +206,10 @@ public static class OptionTable
         new("protect-new-tables", "", "Makes a new cluster give every new table point-in-time recovery for 35 days, "
             + "and a daily backup of which 7 are kept. For an existing cluster, use dyna backup defaults.");
 
+    public static readonly OptionDefinition IncrementalBackups =
+        new("incremental-backups", "", "Makes the daily backups of --protect-new-tables incremental, so that most of "
+            + "them store only what has changed.");
+
     public static readonly OptionDefinition StopDelay =
         new("stop-delay", "TIME", "How long the node still serves requests after SIGTERM, while /readyz returns 503, "
             + "so that a load balancer can move its clients first: 0 to 5m. Default: 0.");
@@ -321,7 +325,8 @@ public static class OptionTable
     public static OptionSection Cluster { get; } = new(
         "Cluster",
         [
-            Zone, Stretch, Roles, Join, Bootstrap, BootstrapFile, Throughput, ProtectNewTables, ClockOffsetMax, Site,
+            Zone, Stretch, Roles, Join, Bootstrap, BootstrapFile, Throughput, ProtectNewTables, IncrementalBackups,
+            ClockOffsetMax, Site,
             HoldLevel,
         ]);
 

@@ -9,6 +9,7 @@ public sealed partial class OptionsBinder
         {
             BootstrapFile = PathOf(OptionTable.BootstrapFile, workingFolder),
             ProtectsNewTables = Flag(OptionTable.ProtectNewTables),
+            HasIncrementalBackups = Flag(OptionTable.IncrementalBackups),
             StopDelay = Time(OptionTable.StopDelay, TimeSpan.Zero, TimeSpan.Zero, TimeSpan.FromMinutes(5)),
         };
         if (options is { BootstrapFile: not null } and ({ Bootstrap: true } or { Join.Count: 0 }))
@@ -19,6 +20,12 @@ public sealed partial class OptionsBinder
         if (options is { ProtectsNewTables: true, Stretch.Count: > 0 })
         {
             _faults.Add("A stretch cluster has no default protection. Remove --protect-new-tables.");
+        }
+
+        if (options is { HasIncrementalBackups: true, ProtectsNewTables: false })
+        {
+            _faults.Add("--incremental-backups has an effect only with --protect-new-tables. Add that, or use `dyna "
+                + "backup schedule --incremental`.");
         }
 
         return options;

@@ -122,6 +122,9 @@ public sealed record ServerOptions
     /// <summary>A cluster that this node creates has default protection.</summary>
     public bool ProtectsNewTables { get; init; }
 
+    /// <summary>The schedule of that default protection is incremental.</summary>
+    public bool HasIncrementalBackups { get; init; }
+
     /// <summary>For how long the server still serves requests after a signal.</summary>
     public TimeSpan StopDelay { get; init; }
 

@@ -10,7 +10,7 @@ public static class OperationMetricList
         =>
         [
             BuildInfo, RecoveryPointAge, RecoveryPointLimit, RewoundItems, TokenExchanges, KeyFetches, Patterns,
-            EvictedPatterns, InvariantViolations, HttpHandovers,
+            EvictedPatterns, InvariantViolations, HttpHandovers, IncrementalBackups, DamagedBackups,
         ];
 
     public static MetricDefinition BuildInfo { get; } = new(
@@ -25,6 +25,18 @@ public static class OperationMetricList
         Gauge, "dynacluster.recovery.point_age_limit", "s",
         "What that age should not exceed: six journal intervals and a minute with point-in-time recovery, two backup "
             + "intervals more with only a schedule, and otherwise 26 hours.", "table");
+
+    public static MetricDefinition IncrementalBackups { get; } = new(
+        Counter, "dynacluster.backups.scheduled", "{backup}",
+        "Backups of incremental schedules that this node has completed. The content is full or incremental.", "content")
+    {
+        IsObserved = true,
+    };
+
+    public static MetricDefinition DamagedBackups { get; } = new(
+        Gauge, "dynacluster.backups.damaged", "{backup}",
+        "Available backups whose last verification, or that of their full backup, failed. Only the catalog's leader "
+            + "counts them.");
 
     public static MetricDefinition RewoundItems { get; } = new(
         Counter, "dynacluster.rewind.restored", "{item}", "Items that this node's parts of rewinds have restored.")
