@@ -92,10 +92,12 @@ internal sealed class BackupCommands(CliContext context)
                         + "add --lost for those of other clusters.");
                 }
 
+                BackupVerdicts verdicts = new(await session.Admin.ListJobsAsync(JobKind.Verify, name, token));
                 return action.Print(
                     parsed,
-                    BackupView.ArrayOf(backups.Select(job => JobView.Json(job, session.ArnOf(job)))),
-                    BackupView.List(backups));
+                    BackupView.ArrayOf(
+                        backups.Select(job => JobView.Json(job, session.ArnOf(job), verdicts.FindDamage(job)))),
+                    BackupView.List(backups).Concat(BackupView.Damage(backups, verdicts)));
             });
     }
 
@@ -130,7 +132,10 @@ internal sealed class BackupCommands(CliContext context)
             {
                 Job job = await session.FindBackupAsync(parsed.GetRequiredValue(_backup), null, token);
                 string arn = session.ArnOf(job);
-                return action.Print(parsed, JobView.Json(job, arn), BackupView.Show(job, arn, context.Time));
+                string? damage = new BackupVerdicts(
+                    await session.Admin.ListJobsAsync(JobKind.Verify, job.Table.Name, token)).FindDamage(job);
+                return action.Print(
+                    parsed, JobView.Json(job, arn, damage), BackupView.Show(job, arn, context.Time, damage));
             });
     }
 
@@ -168,7 +173,9 @@ internal sealed class BackupCommands(CliContext context)
 
                 action.Connector.AnnounceWrites();
                 await session.Client.DeleteBackupAsync(session.ArnOf(job), token);
-                return action.Print($"Deleted backup {job.Backup.Name} ({job.Id.Name}).");
+                return action.Print($"Deleted backup {job.Backup.Name} ({job.Id.Name})." + (job.Backup.Full is { } full
+                    ? $" The files of the full backup {full.Name} stay while another backup needs them."
+                    : ""));
             });
     }
 
@@ -226,7 +233,13 @@ internal sealed class BackupCommands(CliContext context)
             "--keep", "N", "The number of scheduled backups to keep. Older ones are deleted.",
             1, Limits.ScheduledBackupsKeptMax);
         Option<bool> off = Arguments.Flag("--off", "Remove the schedule and keep its backups.");
-        Command command = new("schedule", "Let the cluster back up a table regularly.") { _table, every, keep, off };
+        Option<bool> incremental = Arguments.Flag("--incremental", IncrementalSchedules.Description);
+        Command command = new("schedule", "Let the cluster back up a table regularly.")
+        {
+            _table, every, keep, incremental, off,
+        };
+        Arguments.Require(
+            command, has => !(has(incremental) && has(off)), "--incremental cannot be combined with --off.");
         Arguments.Require(
             command, has => has(every) == has(keep) && has(every) != has(off),
             "Specify either both --every and --keep, or --off.");
@@ -236,6 +249,14 @@ internal sealed class BackupCommands(CliContext context)
             BackupSchedule? schedule = parsed.GetValue(every) is { } interval
                 ? new() { IntervalMs = (long)interval.TotalMilliseconds, Keep = parsed.GetValue(keep) ?? 0 }
                 : null;
+            if (schedule is not null && parsed.GetValue(incremental))
+            {
+                ArchiveStatusResponse status = await session.Admin.ArchiveStatusAsync(token);
+                int days = status.Tables.FirstOrDefault(one => one.TableName == table)?.RecoveryPeriodDays ?? 0;
+                schedule.IsIncremental = true;
+                IncrementalSchedules.Check(context, status, schedule, days, isRequested: true);
+            }
+
             action.Connector.AnnounceWrites();
             await session.Admin.SetBackupScheduleAsync(table, schedule, token);
             return action.Print(schedule is null

@@ -134,7 +134,8 @@ internal sealed partial class ClusterFiles(ClusterPlan plan, TimeProvider time)
             ("join", string.Join(',', plan.Hosts.Where(other => other != host)
                 .Select(static other => ClusterPlan.AddressOf(other, ClusterPlan.NodePort)))),
             ("bootstrap-file", isFirst ? Bootstrap : null), ("first-key", isFirst ? AdminKey : null),
-            ("protect-new-tables", isFirst ? true : null), ("auth", "on"), ("certs", "certs"),
+            ("protect-new-tables", isFirst ? true : null), ("incremental-backups", isFirst ? true : null),
+            ("auth", "on"), ("certs", "certs"),
             ("metrics-token", MetricsToken), ("master-key", $"file:{MasterKey}"), ("archive", plan.Archive),
             ("s3-endpoint", plan.S3Endpoint), ("stop-delay", "5s"),
         ];

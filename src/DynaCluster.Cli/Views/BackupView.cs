@@ -9,14 +9,22 @@ internal static class BackupView
     private const int FailuresShownMax = 10;
 
     public static IEnumerable<string> List(IEnumerable<Job> backups) => Columns(
-        ["Id", "Name", "Table", "Time", "Type", "Status", "Items", "Size"],
+        ["Id", "Name", "Table", "Time", "Type", "Status", "Items", "Size", "Content"],
         backups.Select(static job => (string[])
         [
             job.Id.Name, job.Backup.Name, job.Table.Name, JobView.Time(JobView.TimeMs(job)), JobView.Type(job.Backup),
             JobView.Status(job), job.IsOpen ? "-" : $"{job.Items:N0}", job.IsOpen ? "-" : JobView.Size(job.Bytes),
+            job.Backup.IsIncremental ? "incremental" : "full",
         ]));
 
-    public static IEnumerable<string> Show(Job job, string arn, TimeProvider time)
+    public static IEnumerable<string> Damage(IEnumerable<Job> backups, BackupVerdicts verdicts)
+        => from job in backups
+           let damage = verdicts.FindDamage(job)
+           where damage is not null
+           select $"Warning: {job.Id.Name} has failed its verification: {damage}";
+
+    /// <param name="damage">Why the backup's last verification failed; null if none has.</param>
+    public static IEnumerable<string> Show(Job job, string arn, TimeProvider time, string? damage = null)
     {
         TableDefinition table = job.Table;
         string[] indexes =
@@ -32,7 +40,11 @@ internal static class BackupView
             ("Indexes", string.Join(", ", indexes)),
             ("Time", JobView.Time(JobView.TimeMs(job))),
             ("Type", JobView.Type(job.Backup) + (job.Backup.IsScheduled ? ", scheduled" : "")),
+            ("Content", job.Backup.IsIncremental
+                ? $"The changes since the full backup {job.Backup.Full.Name}"
+                : job.Backup.FullReason.Length > 0 ? $"The whole table. {job.Backup.FullReason}" : null),
             ("Status", JobView.Status(job)),
+            ("Damage", damage),
             ("Progress", job.IsActive ? JobView.Progress(job, JobView.AverageRate(job, time)) : null),
             (job.Phase == JobPhase.Cleaning ? "Files not yet deleted" : "Waiting", job.Delay),
             ("Failure", job.FailureMessage),
@@ -41,6 +53,7 @@ internal static class BackupView
                 : null),
             ("Expires", JobView.TimeOrNull(job.Backup.ExpiresAtMs)),
             ("Directory", job.Directory),
+            ("Also needs", job.Backup.FindFullDirectory(job.Directory)),
             ("ARN", arn),
         ];
         return lines.Where(static line => !string.IsNullOrEmpty(line.Value))
@@ -120,6 +133,7 @@ internal static class BackupView
             ["recoveryPeriodDays"] = defaults.RecoveryPeriodDays,
             ["scheduleIntervalSeconds"] = defaults.Schedule.IntervalMs / 1000.0,
             ["scheduleKeep"] = defaults.Schedule.Keep,
+            ["scheduleIsIncremental"] = defaults.Schedule.IsIncremental,
         },
         ["nodes"] = ArrayOf(status.Nodes.Select(
             static node => new JsonObject { ["id"] = node.Node, ["problem"] = NullIfEmpty(node.Problem) })),
@@ -135,6 +149,7 @@ internal static class BackupView
             ["mismatch"] = NullIfEmpty(table.Window?.Mismatch),
             ["scheduleIntervalSeconds"] = table.Schedule?.IntervalMs / 1000.0,
             ["scheduleKeep"] = table.Schedule?.Keep,
+            ["scheduleIsIncremental"] = table.Schedule?.IsIncremental,
         })),
         ["runningJobs"] = ArrayOf(
             status.OpenJobs.Where(static job => job.IsActive).Select(static job => JobView.Json(job))),
@@ -147,7 +162,8 @@ internal static class BackupView
             + $"{Schedule(protection.Schedule)}.";
 
     public static string Schedule(BackupSchedule schedule)
-        => $"every {StatusView.Duration(TimeSpan.FromMilliseconds(schedule.IntervalMs))}, keeping {schedule.Keep}";
+        => $"every {StatusView.Duration(TimeSpan.FromMilliseconds(schedule.IntervalMs))}, keeping {schedule.Keep}"
+            + (schedule.IsIncremental ? ", incrementally" : "");
 
     public static JsonArray ArrayOf(IEnumerable<JsonNode> nodes) => new([.. nodes]);
 
@@ -169,7 +185,8 @@ internal static class BackupView
         JobView.TimeOrNull(table.LatestMs) ?? "-",
         table.Window is null ? "-" : JobView.Size(table.JournalBytes),
         table.Window?.Mismatch.Length > 0 ? "mismatch" : JobView.TimeOrNull(VerifiedAtMs(table)) ?? "-",
-        table.Schedule is null ? "-" : Schedule(table.Schedule),
+        table.Schedule is null ? "-" : Schedule(table.Schedule)
+            + (table is { Schedule.IsIncremental: true, Window: null } ? " once it has point-in-time recovery" : ""),
     ];
 
     /// <returns>No lines if there are no rows.</returns>

@@ -43,6 +43,8 @@ internal static class JobView
         JobKind.Export => $"export of {job.Table.Name}",
         JobKind.BaseCopy when !job.BaseCopy.Compares => $"base copy of {job.Table.Name}",
         JobKind.BaseCopy => $"verification of {job.Table.Name}",
+        JobKind.Verify when job.Source is { Backup: null, Full: { } full }
+            => $"verification of the full backup {full.Name} of {job.Table.Name}",
         JobKind.Verify => $"verification of a backup of {job.Table.Name}",
         JobKind.Rewind => $"rewind of {job.Table.Name}",
         JobKind.BulkPut => $"bulk put into {job.Table.Name}",
@@ -58,6 +60,8 @@ internal static class JobView
         return job.Phase switch
         {
             JobPhase.Starting => "starting",
+            JobPhase.Checking when job.Backup is not null
+                => $"{Size(job.Parts.Sum(static part => part.ChangedBytes))} of changes, {parts}",
             JobPhase.Checking => $"checking the files, {parts}",
             JobPhase.Comparing => $"comparing, {parts}",
             JobPhase.Cleaning => "removing its files",
@@ -80,7 +84,8 @@ internal static class JobView
         => Bytes(job) * 1000.0 / Math.Max(1000, time.GetUtcNow().ToUnixTimeMilliseconds() - job.Id.CreatedAtMs);
 
     /// <param name="arn">Null unless the job is a backup of this cluster.</param>
-    public static JsonObject Json(Job job, string? arn = null) => new()
+    /// <param name="damage">Why the backup's last verification failed; null if none has.</param>
+    public static JsonObject Json(Job job, string? arn = null, string? damage = null) => new()
     {
         ["id"] = job.Id.Name,
         ["kind"] = JsonNamingPolicy.KebabCaseLower.ConvertName(job.Id.Kind.ToString()),
@@ -88,6 +93,10 @@ internal static class JobView
         ["name"] = job.Backup?.Name,
         ["type"] = job.Backup is null ? null : Type(job.Backup),
         ["isScheduled"] = job.Backup?.IsScheduled,
+        ["isIncremental"] = job.Backup?.IsIncremental,
+        ["full"] = job.Backup?.Full?.Name,
+        ["fullReason"] = job.Backup?.FullReason is { Length: > 0 } reason ? reason : null,
+        ["damage"] = damage,
         ["table"] = job.Table.Name,
         ["tableId"] = job.Table.TableUuid,
         ["target"] = job.Restore?.TargetName,

@@ -108,6 +108,8 @@ function BackupList({ table, restore }) {
       title="Delete ${BackupName}" text="Delete" verb="Delete" needs=${['dynamodb:DeleteBackup', BackupArn]}
       act=${() => remove(BackupArn)}>
       <p>This permanently deletes the backup of ${dateTime(backup.BackupCreationDateTime * 1000)}.</p>
+      ${BackupName === 'scheduled' && html`<p>If the schedule is incremental, the items that its other backups need stay
+        in the archive.</p>`}
     <//>`,
   ])
   const failure = created && outcome.value === 'DELETED'
