@@ -96,6 +96,9 @@ public sealed record NodeForms
     /// <summary>Transactions on one more table are rewound. It needs <see cref="Backups"/>.</summary>
     public bool HasRewinds { get; init; }
 
+    /// <summary>One more table has an incremental schedule. It needs <see cref="Backups"/>.</summary>
+    public bool HasIncrements { get; init; }
+
     /// <summary>If set, routers with caches read and write one more table.</summary>
     public CacheForms? Caching { get; init; }
 

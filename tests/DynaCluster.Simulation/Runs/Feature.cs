@@ -35,6 +35,8 @@ public sealed record Feature(string Option, string Description, Func<NodeForms, 
             static forms => forms with { HasStaleCatalogs = true }),
         new("--rewinds", "Add a table whose transactions are rewound, and everything that --backups adds.",
             static forms => forms.WithBackups() with { HasRewinds = true }),
+        new("--increments", "Add a table with incremental backups, and everything that --backups adds.",
+            static forms => forms.WithBackups() with { HasIncrements = true }),
     ];
 
     /// <summary>False if <see cref="RegionsRun"/> has no workload for the feature.</summary>

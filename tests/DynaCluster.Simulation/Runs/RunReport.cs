@@ -31,6 +31,9 @@ public sealed class RunReport
     /// <summary>The rewinds that completed and were checked.</summary>
     public int RewoundCount { get; set; }
 
+    /// <summary>The incremental backups that were checked.</summary>
+    public int IncrementCount { get; set; }
+
     /// <summary>Reads that a cache has served.</summary>
     public long HitCount { get; set; }
 
@@ -122,6 +125,7 @@ public sealed class RunReport
             + $"{SnapshotCount} snapshots, {LeadershipCount} leaderships, {ComparedCount} states compared, "
             + (RestoredCount > 0 ? $"{RestoredCount} restores, " : "")
             + (RewoundCount > 0 ? $"{RewoundCount} rewinds, " : "")
+            + (IncrementCount > 0 ? $"{IncrementCount} incremental backups, " : "")
             + (SplitCount + MoveCount > 0 ? $"{SplitCount} splits, {MoveCount} moves, " : "")
             + (HitCount > 0 ? $"{HitCount} cache hits, " : "")
             + (HasEndedAtLimit ? "ended early at an undetectable rollback, " : "")

@@ -21,6 +21,7 @@ public sealed class RunSummary(TimeProvider time)
     private int _recorded;
     private int _endedAtLimit;
     private int _rewinds;
+    private int _increments;
     private TimeSpan _virtual;
 
     public int SeedCount { get; private set; }
@@ -45,6 +46,7 @@ public sealed class RunSummary(TimeProvider time)
         _recorded += report.HasRecordedLoss ? 1 : 0;
         _endedAtLimit += report.HasEndedAtLimit ? 1 : 0;
         _rewinds += report.RewoundCount;
+        _increments += report.IncrementCount;
         _steps += report.StepCount;
         _virtual += report.VirtualTime;
     }
@@ -56,6 +58,7 @@ public sealed class RunSummary(TimeProvider time)
             + $"{_entries} entries, {_crashes} crashes, {_elections} elections, {_splits} splits, {_moves} moves, "
             + $"{_snapshots} snapshots, {_compared} states compared, {_steps} steps, "
             + $"{(_rewinds > 0 ? $"{_rewinds} rewinds, " : "")}"
+            + $"{(_increments > 0 ? $"{_increments} incremental backups, " : "")}"
             + $"{(_recorded > 0 ? $"{_recorded} seeds with a recorded loss, " : "")}"
             + $"{(_endedAtLimit > 0 ? $"{_endedAtLimit} seeds ended early at an undetectable rollback, " : "")}"
             + $"{_virtual.TotalHours:F1} hours of virtual time, {time.GetElapsedTime(_begun).TotalSeconds:F0} s");

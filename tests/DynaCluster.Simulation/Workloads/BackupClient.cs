@@ -105,6 +105,26 @@ public sealed class BackupClient(SimulatedCluster cluster, Connection connection
     public Task<JobResponse> BeginBackupAsync(string table) => BeginAsync(
         JobKind.Backup, new Job { Table = new TableDefinition { Name = table }, Backup = new() { Name = "b" } }, null);
 
+    /// <summary>Begins a backup as the table's schedule would, without waiting for its interval.</summary>
+    public Task<JobResponse> BeginScheduledAsync(string table) => BeginAsync(
+        JobKind.Backup,
+        new Job { Table = new() { Name = table }, Backup = new() { Name = "scheduled", IsScheduled = true } },
+        null);
+
+    /// <summary>Lists all jobs of a kind that have read a table, oldest first.</summary>
+    public async Task<List<Job>> ListAsync(JobKind kind, string table)
+    {
+        List<Job> jobs = [];
+        JobQuery query = new() { Id = new JobId { Kind = kind }, Limit = int.MaxValue, TableName = table };
+        while ((await AskAsync(new JobRequest { Query = query })).Jobs is [.., var last] page)
+        {
+            jobs.AddRange(page);
+            query = new JobQuery(query) { Id = last.Id };
+        }
+
+        return jobs;
+    }
+
     /// <param name="backup">Null for a point in time.</param>
     /// <param name="time">A hybrid time in whole milliseconds; 0 for the latest.</param>
     public Task<JobResponse> BeginRestoreAsync(TableDefinition table, string target, JobId? backup, ulong time = 0)
@@ -169,8 +189,14 @@ public sealed class BackupClient(SimulatedCluster cluster, Connection connection
         return items;
     }
 
-    public async Task<SortedDictionary<string, string>> ReadBackupAsync(Job backup) => await ReadAsync(
-        backup.Directory, await Manifests.ReadAsync(_store, $"{backup.Directory}/{Manifests.Backup}", default), null);
+    /// <param name="store">Null for the cluster's archive.</param>
+    public async Task<SortedDictionary<string, string>> ReadBackupAsync(Job backup, IObjectStore? store = null)
+    {
+        store ??= _store;
+        ArchiveManifest manifest = await Manifests.ReadAsync(store, $"{backup.Directory}/{Manifests.Backup}", default);
+        return await ReadAsync(
+            await FullBackups.OpenAsync(store, SimulatedNode.SortSpace, backup.Directory, manifest, default));
+    }
 
     /// <exception cref="ArchiveDamagedException">The archive does not cover the time.</exception>
     public async Task<SortedDictionary<string, string>> ReadAsOfAsync(PointInTime point)
@@ -178,18 +204,16 @@ public sealed class BackupClient(SimulatedCluster cluster, Connection connection
         CatalogSnapshot catalog = await connection.CatalogAsync(revisionMin: 0);
         (string directory, ArchiveManifest manifest) = await BaseCopies.FindAsync(
             _store, point, [.. catalog.Jobs.Select(static job => job.Directory)], default);
-        return await ReadAsync(directory, manifest, point);
+        return await ReadAsync(manifest.Ranges.Select(
+            range => new TableAsOf(_store, SimulatedNode.SortSpace, directory, range) { Point = point }));
     }
 
-    private async Task<SortedDictionary<string, string>> ReadAsync(
-        string directory, ArchiveManifest manifest, PointInTime? point)
+    private static async Task<SortedDictionary<string, string>> ReadAsync(IEnumerable<TableAsOf> ranges)
     {
         SortedDictionary<string, string> items = [];
-        foreach (ArchiveRange range in manifest.Ranges)
+        foreach (TableAsOf range in ranges)
         {
-            await foreach (ArchiveRecord item in
-                new TableAsOf(_store, SimulatedNode.SortSpace, directory, range) { Point = point }
-                    .ReadAsync(default, default))
+            await foreach (ArchiveRecord item in range.ReadAsync(default, default))
             {
                 items.Add(Convert.ToHexString(item.Key.Span), Convert.ToHexString(item.New.Span));
             }

@@ -25,6 +25,7 @@ public sealed class Restores(SimulatedCluster cluster, Connection connection, Ru
     private readonly BackupClient _client = new(cluster, connection);
     private readonly Random _random = cluster.World.Random;
     private readonly List<(JobResponse Begun, Action<Func<RowKey, ByteString>> Read)> _backups = [];
+    private readonly Increments? _increments = cluster.Forms.HasIncrements ? new(cluster, connection, report) : null;
     private TableDefinition _table = new();
     private SortedDictionary<string, string> _final = [];
     private ChangeReplay _replay = null!; // set when the checks begin
@@ -34,12 +35,14 @@ public sealed class Restores(SimulatedCluster cluster, Connection connection, Ru
     {
         await _client.RegisterNodesAsync(FeatureLevels.Supported);
         _table = await _client.ProtectAsync(table.Schema.Name, days: 1);
+        await (_increments?.PrepareAsync() ?? Task.CompletedTask);
         return new RowTable(_table, table.Map);
     }
 
     public Task RunAsync(SharedRows shared, Func<Connection> connect, Func<bool> isOver) => Task.WhenAll(
         BackUpAsync(shared, isOver), new ArchiveNemesis(cluster).RunAsync(isOver),
-        cluster.Forms.HasRewinds ? Rewinds.RunAsync(cluster, connect(), report, isOver) : Task.CompletedTask);
+        cluster.Forms.HasRewinds ? Rewinds.RunAsync(cluster, connect(), report, isOver) : Task.CompletedTask,
+        _increments?.RunAsync(isOver) ?? Task.CompletedTask);
 
     private async Task BackUpAsync(SharedRows shared, Func<bool> isOver)
     {
@@ -55,7 +58,7 @@ public sealed class Restores(SimulatedCluster cluster, Connection connection, Ru
 
             // Faults may delay a backup for as long as they last. It must complete after they have ended.
             while (!isOver() && (await connection.CatalogAsync(revisionMin: 0)).Jobs.Any(
-                static job => job is { IsActive: true, Backup: not null }))
+                job => job is { IsActive: true, Backup: not null } && job.Table.Id == _table.Id))
             {
                 await Task.Delay(TimeSpan.FromMilliseconds(20), cluster.World.Time);
             }
@@ -85,6 +88,7 @@ public sealed class Restores(SimulatedCluster cluster, Connection connection, Ru
         }
 
         await CheckBackupsAsync(CheckClients);
+        await (_increments?.CheckAllAsync() ?? Task.CompletedTask);
         CatalogSnapshot catalog = await connection.CatalogAsync(revisionMin: 0);
         RecoveryWindow window = catalog.Find(_table.Id)!.Definition.RecoveryWindow; // it is never deleted
         if (window.Mismatch.Length > 0 || catalog.Recovery.ForkedAtMs != 0)
@@ -114,7 +118,7 @@ public sealed class Restores(SimulatedCluster cluster, Connection connection, Ru
         }
     }
 
-    private static bool IsInexact(string message)
+    internal static bool IsInexact(string message)
         => message.StartsWith(ApiErrors.InexactRecoveryTime(false, 0, 0).Message[..30], StringComparison.Ordinal)
             || message.Contains("a clock was wrong and was set back", StringComparison.Ordinal);
 

@@ -84,6 +84,17 @@ public sealed class SimulationRunTests
         Assert.Equal(report.Hash, SimulationRun.Run(3, NodeForms.Three.WithBackups(), Operations).Hash);
     }
 
+    [Fact(Explicit = true)]
+    [Trait("Suite", "backups")]
+    public void A_run_with_incremental_backups_checks_some_and_replays_to_the_byte()
+    {
+        NodeForms forms = NodeForms.Three.WithBackups() with { HasIncrements = true };
+        RunReport report = Enumerable.Range(1, 20).Select(seed => SimulationRun.Run(seed, forms, operations: 20))
+            .First(static run => run.Findings.Count > 0 || run.IncrementCount > 0);
+        Assert.Empty(report.Findings);
+        Assert.Equal(report.Hash, SimulationRun.Run(report.Seed, forms, operations: 20).Hash);
+    }
+
     [Fact]
     public void The_model_lets_an_unknown_write_be_seen_later_and_never_again_after_another()
     {
