@@ -7,18 +7,20 @@ using DynaCluster.Protocol;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Tests.Architecture;
 using DynaCluster.Tests.Jobs;
+using DynaCluster.Tests.Jobs.Backups;
 using DynaCluster.Tests.Node.Items;
 
 namespace DynaCluster.Tests.Archive.Formats;
 
 /// <summary>
-/// Every version must restore the archives of all formats. A fixture is never changed. For a new format, run these
-/// tests with ARCHIVE_FIXTURE_OUTPUT set to the path of a new zip file, and add that file.
+/// Every version must restore the archives of all formats. A fixture is never changed. For a new format, run its
+/// test with ARCHIVE_FIXTURE_OUTPUT set to the path of a new zip file, and add that file.
 /// </summary>
 public sealed class ArchiveFormatTests
 {
     private static readonly byte[][] s_backedUp = [AllTypes(), .. Items(0, 6, value: 1)];
     private static readonly byte[][] s_latest = [AllTypes(), .. Items(1, 8, value: 3)];
+    private static readonly byte[][] s_incremented = [AllTypes(), .. Items(1, 3, value: 2), .. Items(3, 21, value: 1)];
 
     [Fact]
     public void HazardR10_An_archive_of_format_1_from_four_groups_is_restored_into_seven() => AssertRestored(Format1());
@@ -29,15 +31,19 @@ public sealed class ArchiveFormatTests
         SortedDictionary<string, byte[]> files = [];
         RecoveryBed.Run(async bed => files = await WriteAsync(bed), NodeForms.Real with { DataGroups = 4 });
         AssertRestored(files);
-        if (Environment.GetEnvironmentVariable("ARCHIVE_FIXTURE_OUTPUT") is { } path)
-        {
-            using ZipArchive zip = ZipFile.Open(path, ZipArchiveMode.Create);
-            foreach ((string key, byte[] content) in files)
-            {
-                using Stream entry = zip.CreateEntry(key).Open();
-                entry.Write(content);
-            }
-        }
+        Save(files);
+    }
+
+    [Fact]
+    public void An_incremental_backup_of_format_4_is_restored() => AssertIncrementRestored(Load(4));
+
+    [Fact]
+    public void An_incremental_backup_of_this_version_is_restored_by_another_cluster()
+    {
+        SortedDictionary<string, byte[]> files = [];
+        RecoveryBed.Run(async bed => files = await WriteIncrementAsync(bed), IncrementBed.Forms);
+        AssertIncrementRestored(files);
+        Save(files);
     }
 
     [Theory]
@@ -83,6 +89,40 @@ public sealed class ArchiveFormatTests
         }
     });
 
+    private static void AssertIncrementRestored(SortedDictionary<string, byte[]> files) => RunBeside(
+        files,
+        async bed => Assert.Equal(
+            s_incremented.Select(static item => Convert.ToHexString(item)).Order(),
+            (await bed.Client.ReadRestoredAsync(await BeginAsync(bed, isBackup: true))).Values.Order()));
+
+    /// <summary>Makes an incremental backup with changed, new and deleted items, whose full backup has expired.
+    /// </summary>
+    private static async Task<SortedDictionary<string, byte[]>> WriteIncrementAsync(RecoveryBed bed)
+    {
+        await Task.WhenAll(Items(0, 20, value: 1).Append(AllTypes()).Select(bed.PutAsync));
+        await bed.ScheduleAsync(keep: 1);
+        await bed.FillAsync(2, count: 3);
+        await bed.NextAsync();
+        await bed.DeleteAsync("key-0");
+        await bed.PutAsync(s_incremented[^1]);
+        Assert.True((await bed.NextAsync()).Backup.IsIncremental);
+        await bed.SweepAsync();
+        return bed.Archive.Files;
+    }
+
+    private static void Save(SortedDictionary<string, byte[]> files)
+    {
+        if (Environment.GetEnvironmentVariable("ARCHIVE_FIXTURE_OUTPUT") is { } path)
+        {
+            using ZipArchive zip = ZipFile.Open(path, ZipArchiveMode.Create);
+            foreach ((string key, byte[] content) in files)
+            {
+                using Stream entry = zip.CreateEntry(key).Open();
+                entry.Write(content);
+            }
+        }
+    }
+
     /// <summary>Runs another cluster whose archive also has these files.</summary>
     private static void RunBeside(SortedDictionary<string, byte[]> files, Func<RecoveryBed, Task> scenario)
         => RecoveryBed.Run(scenario, NodeForms.Real with { DataGroups = 7, Region = "eu-west-1" }, files);
@@ -124,10 +164,12 @@ public sealed class ArchiveFormatTests
         return bed.Archive.Files;
     }
 
-    private static SortedDictionary<string, byte[]> Format1()
+    private static SortedDictionary<string, byte[]> Format1() => Load(1);
+
+    private static SortedDictionary<string, byte[]> Load(int format)
     {
-        using ZipArchive zip = ZipFile.OpenRead(
-            Path.Combine(Repository.Instance.Root, "tests/DynaCluster.Tests/Archive/Formats/archive-format-1.zip"));
+        using ZipArchive zip = ZipFile.OpenRead(Path.Combine(
+            Repository.Instance.Root, $"tests/DynaCluster.Tests/Archive/Formats/archive-format-{format}.zip"));
         SortedDictionary<string, byte[]> files = [];
         foreach (ZipArchiveEntry entry in zip.Entries)
         {
