@@ -36,6 +36,7 @@ public sealed class ClusterFilesTests : IDisposable
         Assert.Equal(["a", "b", "c", "a"], nodes.Select(static node => (string?)node["zone"]));
         Assert.Equal("10.0.0.2:8002,[fd00::3]:8002,db4:8002", (string?)nodes[0]["join"]);
         Assert.Equal([true, false, false, false], nodes.Select(static node => node["bootstrap-file"] is not null));
+        Assert.Equal([true, null, null, null], nodes.Select(static node => (bool?)node["incremental-backups"]));
         Assert.Equal([_folder["secrets/certs/ca.key"]], Files("ca.key"));
     }
 
