@@ -1,5 +1,5 @@
-using DynaCluster.Bench.Backups;
-using DynaCluster.Bench.Expiry;
+using DynaCluster.Bench.Disk;
+using DynaCluster.Cli.Bench;
 using DynaCluster.Processes;
 
 namespace DynaCluster.Bench;
@@ -14,18 +14,20 @@ internal static class CheckLatency
     public static async Task<bool> RunAsync(int pairs, int seconds, int items)
     {
         await using Target plain = await Target.StartOursAsync("--check-interval", "0");
-        await BackupDataset.ImportAsync(plain, items);
+        LoadTable plainTable = await UserTable.FillAsync(plain, items);
         await using Target checking = await Target.StartOursAsync("--check-interval", "1s");
-        await BackupDataset.ImportAsync(checking, items);
-        using HttpClient http = new();
+        LoadTable checkedTable = new(checking.ForLoad(), plainTable.Layout); // its server is never idle
+        await checkedTable.CreateAsync(CancellationToken.None);
+        await checkedTable.FillAsync(null, CancellationToken.None);
 
         async Task<double> MeasureAsync(Target measured, Target paused)
         {
             Signals.Send(paused.ProcessId, Signals.Stop);
             try
             {
-                return (await new ForegroundLoad(http, measured, items).RunAsync(TimeSpan.FromSeconds(seconds)))
-                    .Percentile(0.99);
+                LoadTable table = measured == plain ? plainTable : checkedTable;
+                StepResult result = await table.MeasureAsync(UserTable.Foreground(TimeSpan.FromSeconds(seconds)));
+                return 1000 * result.Latency.P99;
             }
             finally
             {

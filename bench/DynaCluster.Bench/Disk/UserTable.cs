@@ -11,6 +11,10 @@ internal static class UserTable
 
     private const int ReportedItems = 1_000_000;
 
+    /// <summary>Gets and puts at a rate that leaves room, so that the effect of background work shows.</summary>
+    public static LoadStep Foreground(TimeSpan duration)
+        => new(new LoadMix((LoadOperation.Get, 1), (LoadOperation.Put, 1)) { IsConsistent = true }, 800, duration);
+
     /// <summary>Creates and fills the table, and waits until compactions have caught up.</summary>
     public static async Task<LoadTable> FillAsync(Target target, long items)
     {

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
-using DynaCluster.Bench.Logs;
+using DynaCluster.Bench.Disk;
+using DynaCluster.Cli.Bench;
 
 namespace DynaCluster.Bench.Expiry;
 
@@ -21,12 +22,14 @@ internal sealed class ExpiryComparison(int items, int seconds, int groups)
         await using Target ours = await Target.StartOursAsync(
             "--groups", groups.ToString(CultureInfo.InvariantCulture), "--ttl-sweep-interval", "1");
         using HttpClient http = new();
-        await Dataset.LoadItemsAsync(ours, keys: WarmUpItems, ItemBytes);
+        LoadTable table = new(ours.ForLoad(), new TableLayout("items", WarmUpItems, ItemBytes));
+        await table.CreateAsync(CancellationToken.None);
+        await table.FillAsync(null, CancellationToken.None);
         await Dataset.CallAsync(
             http, ours, "UpdateTimeToLive",
             """{"TableName":"items","TimeToLiveSpecification":{"Enabled":true,"AttributeName":"expires"}}""");
-        ForegroundLoad load = new(http, ours, WarmUpItems);
-        await load.RunAsync(TimeSpan.FromSeconds(seconds)); // until what it needs is compiled
+        LoadStep load = UserTable.Foreground(TimeSpan.FromSeconds(seconds));
+        await table.MeasureAsync(load); // until what it needs is compiled
         double rate = await LoadExpiringAsync(ours, WarmUpItems, DateTimeOffset.UnixEpoch.AddDays(365_000));
         TimeSpan needed = TimeSpan.FromSeconds((1.5 * items / rate) + seconds + 5);
         DateTimeOffset due = DateTimeOffset.FromUnixTimeSeconds((DateTimeOffset.UtcNow + needed).ToUnixTimeSeconds());
@@ -34,29 +37,28 @@ internal sealed class ExpiryComparison(int items, int seconds, int groups)
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
             $"      {items} items of {ItemBytes} bytes, written at {loaded:F0} items/s, {groups} groups"));
         await WaitUntilAsync(due - TimeSpan.FromSeconds(seconds + 1));
-        LatencyHistogram level = await load.RunAsync(TimeSpan.FromSeconds(seconds));
+        StepResult level = await table.MeasureAsync(load);
         await WaitUntilAsync(due);
-        (LatencyHistogram during, double took) = await ExpireAsync(ours, load);
-        LatencyHistogram after = await load.RunAsync(TimeSpan.FromSeconds(seconds));
+        (StepResult during, double took) = await ExpireAsync(ours, table);
+        StepResult after = await table.MeasureAsync(load);
         return Judge(level, during, after, took);
     }
 
-    private static bool Judge(
-        LatencyHistogram before, LatencyHistogram during, LatencyHistogram after, double took)
+    private static bool Judge(StepResult before, StepResult during, StepResult after, double took)
     {
         Show("before", before);
         Show("during expiry", during);
         Show("after", after);
-        double level = Math.Max(before.Percentile(0.99), after.Percentile(0.99));
-        double factor = during.Percentile(0.99) / level;
+        double level = Math.Max(before.Latency.P99, after.Latency.P99);
+        double factor = during.Latency.P99 / level;
         return Footprint.Judge(took <= SecondsMax, $"all items expired in {took:F1} s (target {SecondsMax:F0})")
             & Footprint.Judge(factor <= FactorMax, $"request p99 {factor:F2} x the baseline (target {FactorMax:F0})");
     }
 
-    private static void Show(string phase, LatencyHistogram load) => Console.WriteLine(string.Create(
+    private static void Show(string phase, StepResult load) => Console.WriteLine(string.Create(
         CultureInfo.InvariantCulture,
-        $"      {phase,-18} {load.Count,8} requests, p50 {load.Percentile(0.5) / 1000:F2} ms, "
-        + $"p99 {load.Percentile(0.99) / 1000:F2} ms"));
+        $"      {phase,-18} {load.Succeeded,8} requests, p50 {load.Latency.P50:F2} ms, "
+        + $"p99 {load.Latency.P99:F2} ms"));
 
     private static async Task WaitUntilAsync(DateTimeOffset moment)
     {
@@ -70,11 +72,12 @@ internal sealed class ExpiryComparison(int items, int seconds, int groups)
     }
 
     /// <returns>What requests took, and after how many seconds the last item was gone.</returns>
-    private async Task<(LatencyHistogram Load, double Seconds)> ExpireAsync(Target ours, ForegroundLoad load)
+    private async Task<(StepResult Load, double Seconds)> ExpireAsync(Target ours, LoadTable table)
     {
         long begun = Stopwatch.GetTimestamp();
         using CancellationTokenSource over = new();
-        Task<LatencyHistogram> running = load.RunAsync(over.Token);
+        Task<StepResult> running =
+            table.MeasureAsync(UserTable.Foreground(TimeSpan.FromSeconds(3 * SecondsMax)) with { Until = over.Token });
         double elapsed = 0;
         while (await ours.MetricAsync(Deleted) < items && elapsed < 2 * SecondsMax)
         {
