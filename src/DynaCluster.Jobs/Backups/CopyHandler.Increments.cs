@@ -18,6 +18,10 @@ internal sealed partial class CopyHandler
 {
     private const int ReasonLengthMax = 1000;
 
+    /// <summary>An old file may stay unreadable for good, and the schedule waits for this job. A full backup does not
+    /// need that file.</summary>
+    private static readonly TimeSpan s_retryDurationMax = TimeSpan.FromHours(1);
+
     /// <summary>For each open job, the manifest of its previous backup. It lists all ranges, so reading it for each
     /// would cost the square of their number.</summary>
     private readonly ConcurrentDictionary<JobId, ArchiveManifest> _previous = new();
@@ -48,7 +52,7 @@ internal sealed partial class CopyHandler
             manifest = await Manifests.ReadAsync(archive, $"{previous.Directory}/{Manifests.Backup}", token);
             await FullBackups.FindAsync(archive, previous.Directory, manifest, token);
         }
-        catch (ArchiveDamagedException damage)
+        catch (Exception damage) when (IsLasting(next, damage))
         {
             next.Backup.FullReason = GiveUp(next, damage);
             return;
@@ -117,13 +121,16 @@ internal sealed partial class CopyHandler
         {
             await WriteChangesAsync(run, token);
         }
-        catch (ArchiveDamagedException damage)
+        catch (Exception damage) when (IsLasting(run.Job, damage))
         {
             run.Part.FullReason = GiveUp(run.Job, damage);
         }
     }
 
-    private string GiveUp(Job job, ArchiveDamagedException damage)
+    private bool IsLasting(Job job, Exception failure) => failure is ArchiveDamagedException
+        || (failure is IOException && context.NowMs - job.Id.CreatedAtMs >= s_retryDurationMax.TotalMilliseconds);
+
+    private string GiveUp(Job job, Exception damage)
     {
         context.Log.IncrementGivenUp(job.Table.Name, damage.Message);
         return Files.InputException.Cut($"The changes could not be read: {damage.Message}", ReasonLengthMax);

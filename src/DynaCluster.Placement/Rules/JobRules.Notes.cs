@@ -131,7 +131,7 @@ public sealed partial class JobRules
             // need it, so the rest of the window stays.
             bool differs = job.Parts.Any(
                 static part => ErrorCodes.Of(part.MismatchCode, part.Mismatch) == ErrorCode.ArchiveItemsDiffer);
-            window.Since = differs ? job.Time : window.Since;
+            (window.Since, window.DifferedAtMs) = differs ? (job.Time, _nowMs) : (window.Since, window.DifferedAtMs);
             window.Mismatch = copy.Compares ? mismatch : window.Mismatch;
             window.WasCompared |= copy.Compares;
             window.VerifiedAtMs = copy.Compares || window.CopiedAtMs == 0 ? _nowMs : window.VerifiedAtMs;

@@ -176,6 +176,25 @@ public sealed class IncrementalBackupTests
     });
 
     [Fact]
+    public void A_backup_is_full_if_an_old_file_stays_unreadable_for_an_hour() => IncrementBed.Run(1, async (bed, _) =>
+    {
+        await bed.FillAsync(2, count: 3);
+        await bed.NextAsync();
+        await bed.FillAsync(3, count: 4);
+        string unreadable = bed.FilesWith("-changes-")[^1];
+        bed.Archive.Gate = (verb, key) => verb == "GET" && key == unreadable
+            ? Task.FromException(new IOException("Input/output error"))
+            : Task.CompletedTask;
+
+        Task<Job> next = bed.NextAsync();
+        await bed.PassAsync(3);
+        Assert.False(next.IsCompleted);
+        await bed.RestartAsync(skewSeconds: 3600);
+
+        Assert.Contains("Input/output error", (await next).Backup.FullReason);
+    });
+
+    [Fact]
     public void A_backup_is_full_in_a_new_timeline_and_those_of_the_old_one_stay()
         => IncrementBed.Run(2, async (bed, first) =>
         {

@@ -31,8 +31,10 @@ public sealed class StoredErrorCodeTests
         edit.Store(new RecoveryState { OpenJobs = { job.Id } });
 
         JobNote completed = new() { Id = job.Id, Phase = job.Phase, Next = new() { Phase = JobPhase.Completed } };
-        new JobRules(edit, DateTimeOffset.UnixEpoch, new Random(1)).Apply(new JobRequest { Note = completed });
+        new JobRules(edit, DateTimeOffset.FromUnixTimeMilliseconds(9), new Random(1))
+            .Apply(new JobRequest { Note = completed });
         Assert.Equal(isShortened ? 2UL : 1UL, edit.FindTable("rows")?.RecoveryWindow.Since);
+        Assert.Equal(isShortened ? 9 : 0, edit.FindTable("rows")?.RecoveryWindow.DifferedAtMs);
     }
 
     [Theory]
