@@ -39,9 +39,8 @@ public interface ILogStore : IDisposable
     /// <summary>Deletes files that <see cref="Tidy"/> has given up. Commits continue meanwhile.</summary>
     /// <param name="toleratedBytes">Until the next call, entries are not rewritten to free space below this size.
     /// </param>
-    void Release(long toleratedBytes, int filesMax)
-    {
-    }
+    /// <returns>Whether <see cref="Tidy"/> may have more to do.</returns>
+    bool Release(long toleratedBytes, int filesMax) => false;
 
     /// <summary>
     /// Called between two commits. Takes one step towards encrypting every entry with the newest key.

@@ -56,7 +56,12 @@ public sealed class LogRetention(NodeLog log, RetentionLimits limits, FreeSpace 
         }
 
         bool hasLongTail = Array.Exists(parts, static one => one.Part.Bytes > GroupLog.GroupLogTailBytesMax);
-        log.Store.Release(hasLongTail && room > 0 ? bytesMax : 0, room > 0 ? SegmentsDeletedPerRound : int.MaxValue);
+        long tolerated = hasLongTail && room > 0 ? bytesMax : 0;
+        if (log.Store.Release(tolerated, room > 0 ? SegmentsDeletedPerRound : int.MaxValue))
+        {
+            log.RequestTidy();
+        }
+
         return RetainedBytes = bytes;
     }
 }

@@ -143,7 +143,7 @@ public sealed class NodeLog
             waiter.TrySetResult();
         }
 
-        long written = commit.Truncates ? NodeLogWeighBytes : commit.Batch.Bytes; // an idle node frees space too
+        long written = commit.Tidies ? NodeLogWeighBytes : commit.Batch.Bytes; // an idle node frees space too
         Recycle(commit);
         CheckRetention(written);
         return true;
@@ -160,6 +160,9 @@ public sealed class NodeLog
         });
         return waiter.Task;
     }
+
+    /// <summary>Runs <see cref="ILogStore.Tidy"/> even if nothing is written.</summary>
+    internal void RequestTidy() => Queue(static commit => commit.Tidies = true);
 
     internal void Register(GroupLog group)
     {
@@ -301,7 +304,7 @@ public sealed class NodeLog
     internal void TruncatePrefix(GroupLog group, LogStart start)
         => Queue(commit =>
         {
-            commit.Truncates = true;
+            commit.Tidies = true;
             commit.Batch.TruncatePrefix(group.Identity.Group, start.Position.Index);
             commit.Batch.SetMetadata(group.Identity.Group, LogMetadataKey.Start, start.Encode());
         });
@@ -371,7 +374,7 @@ public sealed class NodeLog
         lock (_gate)
         {
             commit = _filling;
-            if (_stopped || (commit.Batch.Count == 0 && commit.Waiters.Count == 0))
+            if (_stopped || commit is { Batch.Count: 0, Waiters.Count: 0, Tidies: false })
             {
                 return false;
             }
@@ -457,11 +460,11 @@ public sealed class NodeLog
 
         public bool Renews { get; set; }
 
-        public bool Truncates { get; set; }
+        public bool Tidies { get; set; }
 
         public void Clear()
         {
-            (Renews, Truncates) = (false, false);
+            (Renews, Tidies) = (false, false);
             Batch.Clear();
             Appended.Clear();
             Waiters.Clear();

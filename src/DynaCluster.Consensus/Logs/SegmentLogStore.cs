@@ -41,6 +41,7 @@ public sealed partial class SegmentLogStore : ILogStore
     private readonly ConcurrentQueue<string> _released = [];
 
     private long _toleratedBytes;
+    private volatile bool _hasMoved; // in the last call of Tidy
     private LogSegment? _newest;
     private long _secret;
 
@@ -105,7 +106,8 @@ public sealed partial class SegmentLogStore : ILogStore
     {
         LogSegment[] full = _segments.Where(s => s != _newest && s.LiveBytes > 0).ToArray();
         long justified = Math.Max(2 * full.Sum(static s => s.LiveBytes), Volatile.Read(ref _toleratedBytes));
-        if (full.Length > LogSegmentsMin + (justified / _segmentBytes))
+        _hasMoved = full.Length > LogSegmentsMin + (justified / _segmentBytes);
+        if (_hasMoved)
         {
             Move(full.MinBy(static s => s.LiveBytes)!); // the array is not empty
         }
@@ -115,10 +117,11 @@ public sealed partial class SegmentLogStore : ILogStore
         }
     }
 
-    public void Release(long toleratedBytes, int filesMax)
+    public bool Release(long toleratedBytes, int filesMax)
     {
-        Volatile.Write(ref _toleratedBytes, toleratedBytes);
+        long before = Interlocked.Exchange(ref _toleratedBytes, toleratedBytes);
         DeleteReleased(filesMax);
+        return _hasMoved || (before > 0 && toleratedBytes == 0);
     }
 
     public void Dispose()

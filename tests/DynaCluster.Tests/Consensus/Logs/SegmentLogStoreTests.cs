@@ -275,18 +275,22 @@ public sealed class SegmentLogStoreTests : IDisposable
     }
 
     [Fact]
-    public void Sparse_segments_are_not_rewritten_while_their_space_is_tolerated()
+    public void Sparse_segments_are_rewritten_only_when_their_space_is_no_longer_tolerated()
     {
         using SegmentLogStore store = SegmentLogStore.Open(_folder["log"], sync: false, SmallSegment);
         long kept = 0;
-        long last = FillSegments(store, 20, () => Append(store, ++kept, kept, Group + 1));
+        long last = FillSegments(store, 60, () => Append(store, ++kept, kept, Group + 1));
         Commit(store, batch => batch.TruncatePrefix(Group, last));
-        store.Release(toleratedBytes: 20L * SmallSegment, filesMax: 0);
+        store.Release(toleratedBytes: 70L * SmallSegment, filesMax: 0);
         store.Tidy();
         Assert.Equal(0, store.MovedBytes);
-        store.Release(toleratedBytes: 0, filesMax: 0);
-        store.Tidy();
-        Assert.NotEqual(0, store.MovedBytes);
+        for (int round = 0; round < 100 && store.Release(toleratedBytes: 0, int.MaxValue); round++)
+        {
+            store.Tidy();
+        }
+
+        Assert.False(store.Release(toleratedBytes: 0, int.MaxValue));
+        Assert.InRange(Directory.EnumerateFiles(_folder["log"], "*.log").Count(), 1, 20);
     }
 
     [Fact]
