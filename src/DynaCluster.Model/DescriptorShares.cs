@@ -1,12 +1,15 @@
 namespace DynaCluster.Model;
 
-/// <summary>Divides the file descriptors of a process. The stores and the log take half, and connections the rest.
-/// </summary>
+/// <summary>Divides the file descriptors of a process. The stores and the log take half, or three quarters if there
+/// are very many stores. Connections take the rest.</summary>
 /// <param name="Limit">The process's limit of open files.</param>
 public sealed record DescriptorShares(long Limit)
 {
     /// <summary>A store's lock, manifest, logs and directories.</summary>
     private const int PerStore = 15;
+
+    /// <summary>The lowest limit of open table files that RocksDB accepts.</summary>
+    private const int TableFilesMin = 12;
 
     /// <summary>The runtime, the files that are being written, and the copy of a store that a check reads.</summary>
     private const int Others = 128;
@@ -14,10 +17,11 @@ public sealed record DescriptorShares(long Limit)
     public static DescriptorShares Ample { get; } = new(int.MaxValue);
 
     /// <summary>The replicas for whose own files and fewest table files the limit suffices.</summary>
-    public long ReplicasMax => Limit / 32;
+    public long ReplicasMax
+        => Math.Max(0, (Limit - (Limit / 4) - LogSegmentsMax - Others) / (PerStore + TableFilesMin));
 
     /// <summary>The segments that the log may keep for lagging replicas.</summary>
-    public long LogSegmentsMax => Limit / 16;
+    public long LogSegmentsMax => Limit / 32;
 
     /// <summary>The table files that this many stores together may keep open.</summary>
     public long TableFiles(int stores) => Math.Max(0, (Limit / 2) - LogSegmentsMax - Others - (stores * PerStore));

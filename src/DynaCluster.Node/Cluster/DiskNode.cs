@@ -155,7 +155,9 @@ public sealed class DiskNode
         TransferThrottle checks = new(
             () => ReplicaChecker.BytesPerSecond(_resources.TableFileBytes, _settings.Groups.CheckInterval),
             _settings.Time);
-        NodeHost host = new(HostSettings(), new NodeParts
+        NodeSettings settings = HostSettings();
+        _resources.ExpectStores(settings.Replicas.Count);
+        NodeHost host = new(settings, new NodeParts
         {
             Cluster = cluster,
             Storage = new DiskReplicaStorage(_folders, raft, [checks, Transfers]),

@@ -13,17 +13,19 @@ public sealed class DiskReplicaStorage(ReplicaFolders folders, RaftNode raft, IR
     private static readonly ParallelOptions s_opening =
         new() { MaxDegreeOfParallelism = Math.Max(4, Environment.ProcessorCount) };
 
-    private readonly OpenedStates _ahead = new();
+    /// <summary>The caller of <see cref="OpenAhead"/> disposes of them.</summary>
+    private OpenedStates? _ahead;
 
     public IStorageEngine OpenEngine(ReplicaIdentity replica, bool isDamaged)
-        => _ahead.Take(replica) ?? folders.OpenState(replica, compacts: !isDamaged);
+        => _ahead?.Take(replica) ?? folders.OpenState(replica, compacts: !isDamaged);
 
     public IDisposable OpenAhead(IReadOnlyList<(ReplicaIdentity Replica, bool IsDamaged)> replicas)
     {
+        OpenedStates ahead = new();
         Parallel.ForEach(
             replicas, s_opening,
-            one => _ahead.Add(one.Replica, () => folders.OpenState(one.Replica, compacts: !one.IsDamaged)));
-        return _ahead;
+            one => ahead.Add(one.Replica, () => folders.OpenState(one.Replica, compacts: !one.IsDamaged)));
+        return _ahead = ahead;
     }
 
     public IReplicatedLog OpenLog(ReplicaIdentity replica, Membership? founding, ReplicatedState state)

@@ -22,10 +22,13 @@ internal sealed class OpenStores(DescriptorShares descriptors)
     public long Bytes => _stores.Values.Sum(static store => store.Bytes);
 
     /// <summary>How many of them may be open.</summary>
-    public long OpenFilesMax => descriptors.TableFiles(_stores.Count);
+    public long OpenFilesMax => _stores.Keys.Sum(static engine => (long)engine.Files.OpenMax);
 
     /// <summary>The limit of open table files with which a further store starts.</summary>
-    public int FirstLimit => Math.Min(LimitOf(OpenFilesMax / (_stores.Count + 1)), StoreFiles.OpenFirst);
+    public int FirstLimit => FirstLimitAmong(Math.Max(_stores.Count + 1, Expected));
+
+    /// <summary>The stores that a start opens. Otherwise it would have to lower the limits of the first ones.</summary>
+    public int Expected { get; set; }
 
     public void Add(RocksEngine engine) => ImmutableInterlocked.TryAdd(ref _stores, engine, new Store(engine));
 
@@ -52,7 +55,7 @@ internal sealed class OpenStores(DescriptorShares descriptors)
         return total;
     }
 
-    /// <summary>Limits are powers of two, and rise only with a margin, so they seldom change.</summary>
+    /// <summary>Limits are rounded, and rise only with a margin, so they seldom change.</summary>
     public void DivideDescriptors()
     {
         Store[] stores = [.. _stores.Values];
@@ -72,8 +75,17 @@ internal sealed class OpenStores(DescriptorShares descriptors)
         }
     }
 
+    private int FirstLimitAmong(int stores)
+        => Math.Min(LimitOf(descriptors.TableFiles(stores) / stores), StoreFiles.OpenFirst);
+
+    /// <summary>Small shares come with many stores, so they are rounded down to a power of two. Larger ones keep four
+    /// binary digits.</summary>
     private static int LimitOf(double share)
-        => Math.Max(StoreFiles.OpenMin, 1 << BitOperations.Log2((uint)Math.Min(share, 1 << 30)));
+    {
+        int whole = (int)Math.Min(share, 1 << 30);
+        int dropped = BitOperations.Log2((uint)whole) - (whole < StoreFiles.OpenFirst ? 0 : 3);
+        return Math.Max(StoreFiles.OpenMin, whole >> dropped << dropped);
+    }
 
     private sealed class Store(RocksEngine engine)
     {

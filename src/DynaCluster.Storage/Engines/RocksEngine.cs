@@ -167,11 +167,13 @@ public sealed unsafe class RocksEngine : IStorageEngine
             long Find(string name) => properties.Where(one => one.StartsWith(name, StringComparison.Ordinal))
                 .Sum(one => long.Parse(one.AsSpan(name.Length), CultureInfo.InvariantCulture));
             return Find("raw key size=") + Find("raw value size=")
-                + (Cipher is null ? Find("# entries=") * StoreCipher.RecordOverheadBytes : 0);
+                + (Find("# entries=") * StoreCipher.RecordOverheadBytes);
         }
 
         ObjectDisposedException.ThrowIf(_disposed, this);
-        return s_families.Sum(SizeOf) + UnflushedBytes;
+
+        // The properties must be read from every file that is closed. Encrypted files are not compressed.
+        return (Cipher is null ? s_families.Sum(SizeOf) : Files.MeasureBytes()) + UnflushedBytes;
     }
 
     public long FileBytes(ColumnFamily family)

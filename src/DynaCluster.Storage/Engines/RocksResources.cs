@@ -95,6 +95,9 @@ public sealed class RocksResources : IDisposable
             Descriptors = descriptors ?? DescriptorShares.Ample,
         };
 
+    /// <inheritdoc cref="OpenStores.Expected"/>
+    public void ExpectStores(int stores) => Stores.Expected = stores;
+
     /// <summary>Shrinks the block cache by the memory that another cache uses now.</summary>
     public void LendCache(long bytes)
     {

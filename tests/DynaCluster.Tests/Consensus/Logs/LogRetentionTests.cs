@@ -94,7 +94,7 @@ public sealed class LogRetentionTests : IAsyncDisposable
 
     [Theory]
     [InlineData(2048, 65_536, 16_384, 1 << 20)]
-    [InlineData(65_536, 1_024, 512, 16 << 20)]
+    [InlineData(65_536, 1_024, 256, 16 << 20)]
     public async Task The_limits_follow_the_memory_and_the_descriptors(
         long memoryMebibytes, int descriptors, long mebibytes, long entries)
     {

@@ -12,7 +12,7 @@ public sealed class OpenFilesTests : IDisposable
     private const int Keys = 3200;
     private const int FileBytes = 8 * 1024;
 
-    /// <summary>Leaves about 50 descriptors for the table files of two stores.</summary>
+    /// <summary>Leaves about 70 descriptors for the table files of two stores.</summary>
     private static readonly DescriptorShares s_few = new(480);
 
     private readonly TemporaryFolder _folder = new();
@@ -34,14 +34,15 @@ public sealed class OpenFilesTests : IDisposable
 
         Assert.Equal(Keys, Count(large));
         Assert.All(Enumerable.Range(0, Keys), key => Assert.NotNull(large.Get(ColumnFamily.Items, KeyOf(key))));
-        Assert.InRange(resources.TableFiles, 2 * resources.OpenTableFilesMax, long.MaxValue);
+        Assert.InRange(resources.OpenTableFilesMax, 1, Math.Min(s_few.TableFiles(2), resources.TableFiles / 2));
         Assert.InRange(CountOpenFiles(), resources.OpenTableFilesMax / 2, resources.OpenTableFilesMax);
     }
 
     [Fact]
     public void Further_stores_take_descriptors_from_the_first()
     {
-        RocksResources resources = Resources(new DescriptorShares(800));
+        DescriptorShares descriptors = new(800);
+        RocksResources resources = Resources(descriptors);
         RocksEngine first = Fill(Open(resources, "first"));
         Divide(resources);
         Assert.Equal(Keys, Count(first));
@@ -49,7 +50,15 @@ public sealed class OpenFilesTests : IDisposable
         Divide(resources);
 
         Assert.All(all, engine => Assert.Equal(Keys, Count(engine)));
-        Assert.InRange(CountOpenFiles(), resources.OpenTableFilesMax / 2, resources.OpenTableFilesMax);
+        Assert.InRange(CountOpenFiles(), descriptors.TableFiles(3) / 2, descriptors.TableFiles(3));
+    }
+
+    [Fact]
+    public void The_first_store_of_a_start_leaves_descriptors_for_the_others()
+    {
+        RocksResources resources = Resources(new DescriptorShares(65_536));
+        resources.ExpectStores(513);
+        Assert.Equal(32, Open(resources, "first").Files.OpenMax);
     }
 
     [Fact]
