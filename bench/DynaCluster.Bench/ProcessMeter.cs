@@ -17,6 +17,9 @@ internal static class ProcessMeter
     /// <summary>Bytes that it caused to be sent to the disk.</summary>
     public static long WrittenBytes(int process) => Field($"/proc/{process}/io", "write_bytes");
 
+    /// <summary>The bytes that it has passed to write calls, whatever pages they have touched.</summary>
+    public static long FileWriteBytes(int process) => Field($"/proc/{process}/io", "wchar");
+
     /// <summary>Bytes that it has read with read(2) and its relatives, which leaves out recv(2).</summary>
     public static long ReadBytes(int process) => Field($"/proc/{process}/io", "rchar");
 

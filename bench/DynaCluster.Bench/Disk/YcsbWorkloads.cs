@@ -8,8 +8,6 @@ internal sealed class YcsbWorkloads(int seconds, long items, string graph)
 {
     private const long MemoryBytes = 2_000_000_000;
     private const double ResidentMax = 1.15;
-    private const double Skew = 0.99;
-
     /// <summary>The open-loop rates, as shares of the peak throughput.</summary>
     private static readonly double[] s_loads = [0.2, 0.4, 0.6, 0.8];
 
@@ -38,12 +36,6 @@ internal sealed class YcsbWorkloads(int seconds, long items, string graph)
         return disk.Judge(ours) & Footprint.Judge(
             resident <= ResidentMax, $"peak resident memory: {resident:F2} x --memory (target {ResidentMax})");
     }
-
-    /// <summary>A rank from the continuous approximation of Zipf's law. Hashing scatters the ranks over the files.
-    /// </summary>
-    public static long Zipfian(Random random, long items) => Math.Min(
-        items - 1,
-        (long)Math.Pow(1 + (random.NextDouble() * (Math.Pow(items + 1, 1 - Skew) - 1)), 1 / (1 - Skew)) - 1);
 
     private static LoadStep Saturating(LoadMix mix, int seconds)
         => new(mix, Rate: 0, TimeSpan.FromSeconds(seconds)) { Connections = 64 };

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using DynaCluster.Bench.Clusters;
 using DynaCluster.Bench.Disk;
 using DynaCluster.Chaos.Clusters;
 using DynaCluster.Cli.Bench;
@@ -13,6 +14,7 @@ internal static class ManyGroupsTrial
 {
     private const int Zones = 3;
     private const int Rate = 200;
+    private const int SmallTables = 5;
     private const double IdleCoresMax = 0.4;
 
     /// <summary>Half of the groups have 1.4 times the split size each, and all of them less.</summary>
@@ -30,6 +32,7 @@ internal static class ManyGroupsTrial
         ClusterOperator cluster = new(admin, CancellationToken.None) { Patience = TimeSpan.FromMinutes(5) };
         Array.ForEach(places, place => nodes.Start(place.Index));
         await cluster.UntilSteadyAsync(Zones);
+        await MeasureSmallTablesAsync(places[0], groups: 4);
         LoadTable table = new(
             new LoadTarget([.. places.Select(static place => place.Door)]),
             new TableLayout("items", (long)groups * ItemsPerGroup));
@@ -53,8 +56,34 @@ internal static class ManyGroupsTrial
         double cores = processes.Zip(before, (id, cpu) => (ProcessMeter.Cpu(id) - cpu) / length).Max();
         int files = processes.Max(static id => Directory.EnumerateFileSystemEntries($"/proc/{id}/fd").Count());
         Console.WriteLine($"      up to {processes.Max(ProcessMeter.ResidentBytes) >> 20} MiB and {files} open files");
+        await MeasureSmallTablesAsync(places[0], groups);
         return isMet & Footprint.Judge(
             cores <= IdleCoresMax, $"the busiest idle node: {cores:F2} cores (target {IdleCoresMax})");
+    }
+
+    /// <summary>Every table has a range in every group, however few items it has.</summary>
+    private static async Task MeasureSmallTablesAsync(NodeSetup node, int groups)
+    {
+        Target target = new("", [node.Door.ToString()], [], static () => default);
+        using HttpClient http = target.Connect();
+        async Task<double> TimeAsync(string operation, string body)
+        {
+            long begun = Stopwatch.GetTimestamp();
+            await Dataset.CallAsync(http, target, operation, body);
+            return Stopwatch.GetElapsedTime(begun).TotalMilliseconds;
+        }
+
+        (double[] creations, double[] scans) = (new double[SmallTables], new double[SmallTables]);
+        for (int table = 0; table < SmallTables; table++)
+        {
+            TableLayout layout = new($"empty-{groups}-{table}", Items: 1);
+            creations[table] = await TimeAsync("CreateTable", layout.Definition);
+            await Dataset.WaitAsync(http, target, layout.Name);
+            scans[table] = await TimeAsync("Scan", $$"""{"TableName":"{{layout.Name}}"}""");
+        }
+
+        Console.WriteLine($"      with {groups} groups: CreateTable {ClusterComparison.Median(creations):F0} ms, "
+            + $"Scan of an empty table {ClusterComparison.Median(scans):F0} ms");
     }
 
     private static string Describe(StepResult run)

@@ -10,6 +10,7 @@ internal sealed class SizeTrials(int pairs, TimeSpan length)
 {
     private const int Rate = 1500;
     private const int PlainRate = 4000;
+    private const int AttemptsMax = 5;
     private const string Misses = "dynacluster_cache_misses_total";
 
     /// <summary>A run during compactions ends with them, but after this many usual lengths at the latest.</summary>
@@ -56,19 +57,7 @@ internal sealed class SizeTrials(int pairs, TimeSpan length)
         {
             await node.SettleAsync();
             StepResult calm = await MeasureAsync(node, "without compactions", new LoadStep(s_mix, Rate, length));
-            await WriteUntilCompactionAsync(node);
-            using CancellationTokenSource ended = new(CompactionLengthsMax * length);
-            Task<StepResult> measuring = MeasureAsync(
-                node, "during compactions",
-                new LoadStep(s_mix, Rate, CompactionLengthsMax * length) { Until = ended.Token });
-            do
-            {
-                await Task.Delay(length / 6);
-            }
-            while (!measuring.IsCompleted && await node.HasDebtAsync());
-
-            await ended.CancelAsync();
-            StepResult busy = await measuring;
+            StepResult busy = await MeasureCompactionsAsync(node);
             gets[pair] = busy.Operations[LoadOperation.Get].P99 / calm.Operations[LoadOperation.Get].P99;
             puts[pair] = busy.Operations[LoadOperation.Put].P99 / calm.Operations[LoadOperation.Put].P99;
         }
@@ -125,13 +114,41 @@ internal sealed class SizeTrials(int pairs, TimeSpan length)
 
     private static async Task<StepResult> MeasureAsync(FilledNode node, string name, LoadStep step)
     {
-        long before = ProcessMeter.WrittenBytes(node.ProcessId);
+        long before = ProcessMeter.FileWriteBytes(node.ProcessId);
         StepResult run = await node.Table.MeasureAsync(step);
-        double written = (ProcessMeter.WrittenBytes(node.ProcessId) - before) / 1e6 / run.Seconds;
+        double written = (ProcessMeter.FileWriteBytes(node.ProcessId) - before) / 1e6 / run.Seconds;
         IEnumerable<string> figures = run.Operations.Select(static one
             => $"{one.Key} p50 {one.Value.P50:F2} ms, p99 {one.Value.P99:F2} ms, p99.9 {one.Value.At(0.999):F1} ms");
         Console.WriteLine($"      {name}, {run.Seconds:F0} s, {written:F0} MB/s written: {string.Join("; ", figures)}");
         return run;
+    }
+
+    /// <summary>Some debt ends at once, because files only move to another level. Such a run is repeated.</summary>
+    private async Task<StepResult> MeasureCompactionsAsync(FilledNode node)
+    {
+        for (int attempt = 0; attempt < AttemptsMax; attempt++)
+        {
+            await WriteUntilCompactionAsync(node);
+            using CancellationTokenSource ended = new();
+            Task<StepResult> measuring = MeasureAsync(
+                node, "during compactions",
+                new LoadStep(s_mix, Rate, CompactionLengthsMax * length) { Until = ended.Token });
+            await Task.Delay(length / 10);
+            bool lasts = await node.HasDebtAsync();
+            while (!measuring.IsCompleted && await node.HasDebtAsync())
+            {
+                await Task.Delay(length / 10);
+            }
+
+            await ended.CancelAsync();
+            StepResult run = await measuring;
+            if (lasts)
+            {
+                return run;
+            }
+        }
+
+        throw new InvalidOperationException("The writes caused no lasting compaction. Raise --items.");
     }
 
     /// <returns>The microseconds of CPU time and the cache misses per request.</returns>

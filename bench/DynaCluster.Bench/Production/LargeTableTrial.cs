@@ -1,7 +1,7 @@
 using System.Text.Json;
 using DynaCluster.Bench.Backups;
 using DynaCluster.Bench.Clusters;
-using DynaCluster.Bench.Disk;
+using DynaCluster.Cli.Bench;
 using DynaCluster.Model;
 
 namespace DynaCluster.Bench.Production;
@@ -20,12 +20,12 @@ internal sealed class LargeTableTrial(int pairs, int seconds)
     private static readonly int s_items =
         (int)(10 * MemoryShares.Within(MemoryShares.LimitMin).CacheBytes / ItemBytes);
 
+    private static readonly KeyChooser s_zipfian = new(KeyDistribution.Zipfian, s_items);
+
     private static readonly (string Name, Func<Random, int> Choose, double Target)[] s_loads =
     [
         ("Uniform", static random => random.Next(s_items), 0.9),
-
-        // The prime scatters the popular items over the partition keys.
-        ("Zipf", static random => (int)(YcsbWorkloads.Zipfian(random, s_items) * 1_000_003 % s_items), 0.6),
+        ("Zipf", static random => (int)s_zipfian.Next(random, newest: 0), 0.6),
     ];
 
     public async Task<bool> RunAsync(string other)
