@@ -12,7 +12,7 @@ internal static class ManyFilesTrial
 {
     private const int Descriptors = 8192;
 
-    /// <summary>The smallest file has one block, and the item that follows it.</summary>
+    /// <summary>More than the smallest file holds, which is one block.</summary>
     private const int ItemsPerFile = 10;
 
     public static async Task<bool> RunAsync(int files, TimeSpan length)
