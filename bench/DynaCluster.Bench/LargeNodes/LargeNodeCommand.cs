@@ -1,4 +1,5 @@
 using System.CommandLine;
+using DynaCluster.Model;
 
 namespace DynaCluster.Bench.LargeNodes;
 
@@ -21,7 +22,14 @@ internal static class LargeNodeCommand
         parts.AcceptOnlyFromAmong(s_parts);
         Option<int> items = Number("--items", "Items of the large node. The part tail uses 30%.", 10_000_000);
         Option<int> files = Number("--files", "Table files of the node with small files.", 100_000);
-        Option<int> groups = Number("--groups", "Groups to which three nodes grow.", 512);
+        Option<int> groups = Number("--groups", "Groups to which three nodes grow, at least 128.", 512);
+        groups.Validators.Add(static result =>
+        {
+            if (result.GetValueOrDefault<int>() is < 128 or > Limits.DataGroupsMax)
+            {
+                result.AddError("--groups must be from 128 to 512. With less data, nothing is flushed or split.");
+            }
+        });
         Option<int> pairs = Number("--pairs", "Number of pairs of runs.", 3);
         Option<int> seconds = Number("--seconds", "Seconds per run. The part tail takes four times as long.", 30);
         Command command = new("large-node", "Measure what many items, files and groups cost a node.")

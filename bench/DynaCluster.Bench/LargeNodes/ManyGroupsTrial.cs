@@ -17,8 +17,8 @@ internal static class ManyGroupsTrial
     private const int SmallTables = 5;
     private const double IdleCoresMax = 0.4;
 
-    /// <summary>Half of the groups have 1.4 times the split size each, and all of them less.</summary>
-    private const int ItemsPerGroup = 700;
+    /// <summary>More than the split size, so that the number of groups is reached however they split.</summary>
+    private const int ItemsPerGroup = 1100;
 
     private static readonly LoadMix s_mix = new((LoadOperation.Get, 1), (LoadOperation.Put, 1)) { IsConsistent = true };
 
