@@ -69,7 +69,8 @@ public sealed class Increments(SimulatedCluster cluster, Connection connection, 
     {
         await ScheduleAsync(null);
         await _client.UntilAsync(static catalog => !catalog.Jobs.Any(static job => job.Backup is not null));
-        await Task.Delay(2 * cluster.Forms.Backups!.Jobs.SweepInterval, cluster.World.Time); // the run has backups
+        TimeSpan sweep = cluster.Forms.Backups!.Jobs.SweepInterval; // the run has backups
+        await Task.Delay(2 * sweep, cluster.World.Time); // virtual: a sweep must get its chance to delete a needed file
         List<Job> backups = await ReadListedAsync();
         foreach (Job backup in backups)
         {
