@@ -1,4 +1,5 @@
 using System.CommandLine;
+using static DynaCluster.Bench.BenchOptions;
 
 namespace DynaCluster.Bench.Aging;
 
@@ -10,15 +11,7 @@ internal static class AgingCommand
     /// <param name="exit">Turns the verdict into an exit status.</param>
     public static Command Create(Option<int> seconds, Func<ParseResult, bool, int> exit)
     {
-        static Option<int> Number(string name, string description, int usual)
-            => new(name) { Description = description, DefaultValueFactory = _ => usual };
-        Option<string[]> parts = new("--parts")
-        {
-            Description = "Parts to run.",
-            AllowMultipleArgumentsPerToken = true,
-            DefaultValueFactory = _ => s_parts,
-        };
-        parts.AcceptOnlyFromAmong(s_parts);
+        Option<string[]> parts = Parts(s_parts);
         Option<int> deletions = Number("--deletions", "Jobs that have passed through each queue.", 1_000_000);
         Option<int> items = Number("--items", "Items that expire or are deleted.", 100_000);
         Option<int> tables = Number("--tables", "Tables of the large cluster. The small one has 25.", 2500);

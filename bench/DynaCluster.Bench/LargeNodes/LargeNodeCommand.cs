@@ -1,5 +1,6 @@
 using System.CommandLine;
 using DynaCluster.Model;
+using static DynaCluster.Bench.BenchOptions;
 
 namespace DynaCluster.Bench.LargeNodes;
 
@@ -11,15 +12,7 @@ internal static class LargeNodeCommand
     /// <param name="exit">Turns the verdict into an exit status.</param>
     public static Command Create(Func<ParseResult, bool, int> exit)
     {
-        static Option<int> Number(string name, string description, int usual)
-            => new(name) { Description = description, DefaultValueFactory = _ => usual };
-        Option<string[]> parts = new("--parts")
-        {
-            Description = "Parts to run.",
-            AllowMultipleArgumentsPerToken = true,
-            DefaultValueFactory = _ => s_parts,
-        };
-        parts.AcceptOnlyFromAmong(s_parts);
+        Option<string[]> parts = Parts(s_parts);
         Option<int> items = Number("--items", "Items of the large node. The part tail uses 30%.", 10_000_000);
         Option<int> files = Number("--files", "Table files of the node with small files.", 100_000);
         Option<int> groups = Number("--groups", "Groups to which three nodes grow, at least 128.", 512);
