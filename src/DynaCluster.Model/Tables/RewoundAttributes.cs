@@ -39,11 +39,11 @@ public sealed class RewoundAttributes(IEnumerable<string> names, IEnumerable<str
 
     /// <summary>Returns an item's keys and these attributes.</summary>
     public ReadOnlyMemory<byte> Extract(ReadOnlySpan<byte> item)
-        => item.IsEmpty ? default : Join(item, isKept: static _ => false, item);
+        => item.IsEmpty ? default : Join(item, keepsOthers: false, item);
 
     /// <summary>Returns an item with these attributes as they are in another version of it.</summary>
     public ReadOnlyMemory<byte> Replace(ReadOnlySpan<byte> item, ReadOnlySpan<byte> source)
-        => Join(item, isKept: name => !Contains(_names, name), source);
+        => Join(item, keepsOthers: true, source);
 
     private static bool Contains(byte[][] names, ReadOnlySpan<byte> name)
     {
@@ -58,13 +58,13 @@ public sealed class RewoundAttributes(IEnumerable<string> names, IEnumerable<str
         return false;
     }
 
-    private byte[] Join(ReadOnlySpan<byte> item, Func<ReadOnlySpan<byte>, bool> isKept, ReadOnlySpan<byte> source)
+    private byte[] Join(ReadOnlySpan<byte> item, bool keepsOthers, ReadOnlySpan<byte> source)
     {
         using ItemWriter joined = new();
         joined.BeginMap();
         foreach (MapEntry entry in new MapView(item))
         {
-            if (isKept(entry.Name) || Contains(_keys, entry.Name))
+            if (keepsOthers ? !Contains(_names, entry.Name) : Contains(_keys, entry.Name))
             {
                 joined.Entry(entry);
             }
