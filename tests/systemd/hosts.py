@@ -27,7 +27,7 @@ class Hosts:
         own = next(line[4:] for line in Path("/proc/self/cgroup").read_text().splitlines() if line.startswith("0::/"))
         self.cgroup = folder / "cgroup" / own / folder.name
         self.cgroup.mkdir()
-        os.environ.update(PATH=f"{HERE}/bin:{os.environ['PATH']}", HOST_PIDS=str(folder / "pids"))
+        os.environ.update(PATH=f"{HERE}/commands:{os.environ['PATH']}", HOST_PIDS=str(folder / "pids"))
 
     def boot(self, name):
         """Starts a machine on which nothing has been installed."""
