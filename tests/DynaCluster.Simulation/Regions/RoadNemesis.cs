@@ -2,7 +2,7 @@ namespace DynaCluster.Simulation.Regions;
 
 /// <summary>Closes the ways between regions, in one direction or in both, and makes them lose and double, until told to
 /// end.</summary>
-public sealed class RoadNemesis(SimulatedRegions regions)
+public sealed class RoadNemesis(SimulatedRegions regions, TimeSpan outageMin = default)
 {
     private const int CalmMillisecondsMax = 3_000;
     private const int ClosedMillisecondsMax = 8_000;
@@ -41,7 +41,7 @@ public sealed class RoadNemesis(SimulatedRegions regions)
                     break;
             }
 
-            await PauseAsync(ClosedMillisecondsMax);
+            await PauseAsync(ClosedMillisecondsMax, outageMin);
             regions.Roads.Open();
         }
 
@@ -50,6 +50,6 @@ public sealed class RoadNemesis(SimulatedRegions regions)
         regions.Roads.DoubledOfThousand = 0;
     }
 
-    private Task PauseAsync(int millisecondsMax)
-        => Task.Delay(TimeSpan.FromMilliseconds(regions.World.Random.Next(millisecondsMax)), regions.World.Time);
+    private Task PauseAsync(int millisecondsMax, TimeSpan extra = default) => Task.Delay(
+        extra + TimeSpan.FromMilliseconds(regions.World.Random.Next(millisecondsMax)), regions.World.Time);
 }

@@ -10,4 +10,7 @@ public sealed record RegionForms(int Count, NodeForms Nodes)
 {
     /// <summary>A fault that is built in.</summary>
     public RegionMutant Mutant { get; init; } = RegionMutant.None;
+
+    /// <summary>The shortest time for which a way between regions is closed or lossy.</summary>
+    public TimeSpan OutageMin { get; init; }
 }

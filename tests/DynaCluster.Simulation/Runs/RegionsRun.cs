@@ -26,7 +26,8 @@ public static class RegionsRun
         };
         try
         {
-            world.Run(() => Task.WhenAny(RunAsync(regions, operations, report), report.FirstFinding.Task).Unwrap());
+            world.Run(() => Task.WhenAny(
+                RunAsync(regions, operations, forms.OutageMin, report), report.FirstFinding.Task).Unwrap());
         }
         catch (Exception fault)
         {
@@ -55,14 +56,14 @@ public static class RegionsRun
         };
     }
 
-    private static async Task RunAsync(SimulatedRegions regions, int operations, RunReport report)
+    private static async Task RunAsync(SimulatedRegions regions, int operations, TimeSpan outageMin, RunReport report)
     {
         Sites[] sites = [.. regions.Clusters.Select(static cluster => new Sites(cluster))];
         Connection Connect(int region) => sites[region].Connect();
         Nemesis[] nemeses = [.. regions.Clusters.Select(static cluster => new Nemesis(cluster))];
         NetworkNemesis[] networkNemeses = [.. regions.Clusters.Where(static cluster => cluster.Nodes.Count > 1)
             .Select(static cluster => new NetworkNemesis(cluster))];
-        RoadNemesis roads = new(regions);
+        RoadNemesis roads = new(regions, outageMin);
         foreach (SimulatedCluster cluster in regions.Clusters)
         {
             cluster.Start();

@@ -37,7 +37,11 @@ public sealed class RegionsRunTests
     [InlineData("purges-tombstones-at-once")]
     public void A_mutant_of_what_brings_regions_together_is_found(string mutant)
     {
-        RegionForms forms = new(2, NodeForms.Real) { Mutant = RegionMutant.All[mutant] };
+        // An early purge shows only if a write is delayed for longer than tombstones are held.
+        RegionForms forms = new(2, NodeForms.Real)
+        {
+            Mutant = RegionMutant.All[mutant], OutageMin = TimeSpan.FromSeconds(10),
+        };
         int found = MutantTests.FindDetectingSeed(
             forms.Mutant.Checker, seed => RegionsRun.Run(seed, forms, Operations));
         Assert.Empty(RegionsRun.Run(found, forms with { Mutant = RegionMutant.None }, Operations).Findings);
