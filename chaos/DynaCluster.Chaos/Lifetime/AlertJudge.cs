@@ -54,7 +54,8 @@ internal sealed partial class AlertJudge : IAsyncDisposable
         int nodes = _fleets.Sum(static fleet => fleet.Nodes.Count);
         long nowMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
         await _site.UntilAsync(async () =>
-            await QueryAsync($"count(timestamp(up) * 1000 > {nowMs}) == {nodes} and count(up) == {nodes}") is []
+            !await IsReadyAsync()
+            || await QueryAsync($"count(timestamp(up) * 1000 > {nowMs}) == {nodes} and count(up) == {nodes}") is []
                 ? $"Prometheus does not scrape every node. Its output: {_process.Output}"
                 : null);
         await _site.UntilAsync(async () =>
@@ -87,6 +88,19 @@ internal sealed partial class AlertJudge : IAsyncDisposable
         {
             File.WriteAllText(_site.Folder.At("targets.new"), _targets = targets);
             File.Move(_site.Folder.At("targets.new"), _site.Folder.At("targets.json"), overwrite: true);
+        }
+    }
+
+    private async Task<bool> IsReadyAsync()
+    {
+        try
+        {
+            using HttpResponseMessage response = await _http.GetAsync("/-/ready", _site.Token);
+            return response.IsSuccessStatusCode;
+        }
+        catch (HttpRequestException)
+        {
+            return false; // it does not listen yet
         }
     }
 

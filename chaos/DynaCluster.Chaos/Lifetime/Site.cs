@@ -5,7 +5,6 @@ namespace DynaCluster.Chaos.Lifetime;
 /// <summary>What all parts of a run with --days share.</summary>
 internal sealed record Site(RunFolder Folder, SteppedClock Clock, MemoryS3 S3, CancellationToken Token)
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(2);
     private static readonly TimeSpan s_silence = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
 
@@ -14,13 +13,16 @@ internal sealed record Site(RunFolder Folder, SteppedClock Clock, MemoryS3 S3, C
     /// <summary>How far the clock moves between two loads.</summary>
     public required TimeSpan Step { get; init; }
 
+    /// <summary>How long a problem may last.</summary>
+    public TimeSpan Patience { get; init; } = TimeSpan.FromMinutes(2);
+
     /// <summary>The nodes of all regions have different numbers, and so different files.</summary>
     public NodeSetup NewNode() => NodeSetup.In(Folder, _nodes++);
 
     public Task PauseAsync(double seconds) => Task.Delay(TimeSpan.FromSeconds(seconds), Clock, Token);
 
     /// <param name="findProblem">Returns null when the wait is over.</param>
-    /// <exception cref="ViolationException">The problem has lasted for two minutes.</exception>
+    /// <exception cref="ViolationException">The problem has lasted too long.</exception>
     public async Task UntilAsync(Func<Task<string?>> findProblem)
     {
         TimeSpan told = TimeSpan.Zero;
@@ -32,9 +34,9 @@ internal sealed record Site(RunFolder Folder, SteppedClock Clock, MemoryS3 S3, C
                 Console.WriteLine($"    waiting for {told.TotalSeconds:0} s: {problem}");
             }
 
-            if (Clock.GetElapsedTime(begun) > s_patience)
+            if (Clock.GetElapsedTime(begun) > Patience)
             {
-                throw new ViolationException($"After {s_patience.TotalSeconds} s: {problem}");
+                throw new ViolationException($"After {Patience.TotalSeconds} s: {problem}");
             }
 
             await Task.Delay(s_pause, Clock, Token);
