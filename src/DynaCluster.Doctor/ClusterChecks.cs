@@ -44,7 +44,9 @@ internal sealed class ClusterChecks(ClusterFacts facts, TimeProvider time)
         where node.Silence.Length > 0
         select new Finding(
             "unchecked-node", $"The node was not checked: {node.Silence.TrimEnd('.')}.",
-            "Start or upgrade it, or remove it with `dyna node remove`. Then run `dyna doctor` again.")
+            (node.Silence.Contains("certificate", StringComparison.Ordinal)
+                ? "Give it the cluster's current certificates; see \"Replace the CA\" in docs/how-to/security.md."
+                : "Start or upgrade it, or remove it with `dyna node remove`.") + " Then run `dyna doctor` again.")
         {
             Nodes = [node.Node],
         };

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using DynaCluster.Cli.Security;
 using DynaCluster.Cli.Setup;
@@ -137,6 +138,7 @@ internal sealed class CertificateCommands(CliContext context)
                     "The directory contains no certificates. Create them with `dyna certs create DIR`.");
             }
 
+            string[] former = name == "renew" ? FormerHostsOf(folder) : [];
             string next = act(folder, parsed);
             foreach (X509Certificate2 authority in folder.Trusted)
             {
@@ -148,15 +150,30 @@ internal sealed class CertificateCommands(CliContext context)
             context.WriteLines(cluster is not null && next == GiveToNodes ? [] : [next]); // install.sh does that
             if (cluster is not null)
             {
-                UpdateCopies(cluster, folder);
+                UpdateCopies(cluster);
             }
 
+            UpdateFilesCommand.WarnOfNames(context, [.. former, .. cluster?.Hosts ?? []], folder);
             return CliExitCodes.Done;
         });
         return command;
     }
 
-    private void UpdateCopies(ClusterDirectory cluster, CertificateFolder folder)
+    private static string[] FormerHostsOf(CertificateFolder folder)
+    {
+        try
+        {
+            return folder.Hosts;
+        }
+        catch (CryptographicException damage)
+        {
+            throw new CliException($"{damage.Message.TrimEnd('.')}. Copy tls.crt from a node, or issue a certificate "
+                + $"with `dyna certs create NEW_DIR --authority {ShellWord.Of(folder.Location)} --region REGION "
+                + "--host HOST,...`.");
+        }
+    }
+
+    private void UpdateCopies(ClusterDirectory cluster)
     {
         cluster.CopyCertificates();
         if (cluster.Changed.Count > 0)
@@ -167,8 +184,6 @@ internal sealed class CertificateCommands(CliContext context)
                 + (cluster.HasOldScripts ? "Run `dyna cluster update` on that directory. Then copy" : "Copy")
                 + " each of these directories to its machine, and run its install.sh if it has one.");
         }
-
-        UpdateFilesCommand.WarnOfNames(context, cluster, folder);
     }
 
     private void Tell(string file, string subject, X509Certificate2 certificate)

@@ -41,20 +41,20 @@ internal static class UpdateFilesCommand
             context.WriteLine(cluster.Changed.Count == 0
                 ? "All files are up to date."
                 : "Copy the changed directories to their machines, and run install.sh in those that have it.");
-            WarnOfNames(context, cluster, certificates);
+            WarnOfNames(context, cluster.Hosts, certificates);
             return CliExitCodes.Done;
         });
         return command;
     }
 
-    public static void WarnOfNames(CliContext context, ClusterDirectory cluster, CertificateFolder certificates)
+    public static void WarnOfNames(CliContext context, IEnumerable<string> hosts, CertificateFolder certificates)
     {
         string[] names = certificates.Hosts;
-        if (cluster.Hosts.Where(host => !CertificateNames.Cover(names, host)).ToArray() is [_, ..] lacking)
+        if (hosts.Distinct().Where(host => !CertificateNames.Cover(names, host)).ToArray() is [_, ..] lacking)
         {
             context.Errors.WriteLine(Terminal.Plain(
-                $"The certificate is not valid for {string.Join(", ", lacking)}. Before you install it, run: dyna "
-                + $"certs renew {ShellWord.Of(certificates.Location)} --host "
+                $"The certificate is not valid for {string.Join(", ", lacking)}. If clients use those names, run this "
+                + $"before you install it: dyna certs renew {ShellWord.Of(certificates.Location)} --host "
                 + ShellWord.Of(string.Join(',', names.Concat(lacking)))));
         }
     }

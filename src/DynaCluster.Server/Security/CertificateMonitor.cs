@@ -50,10 +50,10 @@ public sealed class CertificateMonitor : BackgroundTask
         }
         catch (Exception e) when (IsOfFiles(e))
         {
-            throw StartRefusedException.CannotStart($"Cannot use the certificates in {source.Folder}: {e.Message}"
-                + $"{Environment.NewLine}Create a cluster's certificates with "
-                + $"`dyna certs create DIR --region {source.Region} --host HOST`, or renew them with "
-                + "`dyna certs renew DIR`.");
+            throw StartRefusedException.CannotStart(
+                $"Cannot use the certificates in {source.Folder}: {e.Message.TrimEnd('.')}.{Environment.NewLine}"
+                + "Copy the cluster's certificate files here again, or renew them with `dyna certs renew DIR`. Only "
+                + $"for a new cluster, run `dyna certs create DIR --region {source.Region} --host HOST`.");
         }
     }
 
