@@ -12,6 +12,9 @@ namespace DynaCluster.Server.Security;
 /// </summary>
 internal static class StartupKeys
 {
+    private const UnixFileMode Executable
+        = UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
+
     /// <exception cref="StartRefusedException">A key cannot be read, or a file needs another one.</exception>
     public static async Task<NodeKeys> ReadAsync(ServerOptions options, ILogger log, CancellationToken token)
     {
@@ -54,10 +57,17 @@ internal static class StartupKeys
     public static async Task CheckAsync(ServerOptions next, MasterKeys current, Func<string, bool> canReadAgain)
     {
         (IReadOnlyList<string> sources, CancellationToken token) = (next.Security.MasterKeys, CancellationToken.None);
-        if (sources.Select(MasterKeySource.ProgramOf)
-            .FirstOrDefault(static program => Path.IsPathRooted(program) && !File.Exists(program)) is { } missing)
+        foreach (string program in sources.Select(MasterKeySource.ProgramOf).OfType<string>().Where(Path.IsPathRooted))
         {
-            throw StartRefusedException.CannotStart($"The program {missing} of --master-key does not exist.");
+            if (!File.Exists(program))
+            {
+                throw StartRefusedException.CannotStart($"The program {program} of --master-key does not exist.");
+            }
+
+            if (!OperatingSystem.IsWindows() && (File.GetUnixFileMode(program) & Executable) == 0)
+            {
+                throw StartRefusedException.CannotStart($"The program {program} of --master-key is not executable.");
+            }
         }
 
         if (sources.All(source => MasterKeySource.PathOf(source) is { } path && canReadAgain(path)))

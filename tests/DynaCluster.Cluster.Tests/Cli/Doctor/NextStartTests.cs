@@ -26,6 +26,7 @@ public sealed class NextStartTests
             ("settings.json", """{ "bind": "192.0.2.1" }""", "192.0.2.1"),
             ("settings.json", $$"""{ "dax-port": {{new Uri(server.Admin).Port}} }""", "is in use"),
             ("settings.json", """{ "seed": "/nowhere" }""", "seed"),
+            ("certs/tls.crt", "", "PEM format. Copy the cluster's certificate files"),
             ("master.key", "", "master key"),
             ("master.key", new string('a', 64), "master key"),
             ("certs/tls.key", File.ReadAllText(other.At("certs/tls.key")), "tls.key"),
@@ -44,6 +45,21 @@ public sealed class NextStartTests
         }
 
         Assert.DoesNotContain("Do not restart", (await RunAsync("status --data data")).Output);
+    }
+
+    [Fact(Explicit = true)]
+    public async Task A_key_program_that_is_not_executable_would_prevent_the_start()
+    {
+        using SecureSite site = new();
+        await LabCli.RunInAsync(site.At(""), "encryption", "keygen", "master.key");
+        File.WriteAllText(site.At("program"), $"#!/bin/sh\ncat {site.At("master.key")}\n");
+        await Shell.MustAsync($"chmod 700 {site.At("program")}");
+        await using ServerProcess server = await site.StartAsync("--master-key", "exec:" + site.At("program"));
+
+        await Shell.MustAsync($"chmod 600 {site.At("program")}");
+
+        DoctorReport report = new(await LabCli.RunInAsync(site.At(""), "doctor", "--json", "--data", "data"));
+        Assert.Contains("is not executable", report["next-start"]);
     }
 
     [Fact(Explicit = true)]
