@@ -6,7 +6,7 @@ import { createServer } from 'node:http'
 import { request } from 'node:https'
 import { test } from 'node:test'
 import { HANDS, OTHER_HOST, visit } from './visitor.mjs'
-import { Server, createKey, dyna, folder, run, startLab } from './servers.mjs'
+import { Server, createKey, dyna, folder, run, startLab, until } from './servers.mjs'
 
 const [open, without] = await Promise.all([Server.start(), Server.start('--console', 'off')])
 await startLab('--auth', '--zones', '1', '--port', '15420')
@@ -105,6 +105,17 @@ test('temporary credentials sign in only with their session token, which is kept
   await user.page.reload()
   await user.follow('Overview')
   await user.sees('1 node: each group runs on one replica')
+})
+
+test("an administrator's overview has the doctor's findings, and counts requests with an unknown key", async (t) => {
+  const admin = await createKey('operator', 'AdministratorAccess')
+  const user = await visit(t, `${LOCKED}/console/#/overview`)
+  await signIn(user, admin.secret, admin.id)
+  await user.sees('problems for production')
+  await until(async () => {
+    await assert.rejects(aws({ id: 'AKIAUNKNOWN', secret }, 'dynamodb', 'list-tables'), /UnrecognizedClient/)
+    return await user.page.getByText('lack a valid key or permission').count() > 0
+  })
 })
 
 // This test is the last one, because the others expect a server without tables.

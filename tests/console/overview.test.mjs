@@ -84,3 +84,9 @@ test('a node that is down is left out of the figures, and the doctor names it', 
   await user.use(finding.getByRole('link'))
   await user.sees('The node is unreachable')
 })
+
+test('without a quorum, the recovery point is unknown, not absent', async (t) => {
+  await dyna('lab', 'kill', '2')
+  const user = await visit(t, overview)
+  await region(user, 'Age of recovery point').getByRole('link', { name: 'Unknown' }).waitFor()
+})

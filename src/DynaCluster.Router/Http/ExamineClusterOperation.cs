@@ -24,7 +24,7 @@ internal sealed class ExamineClusterOperation(
         ["InspectNodes", "ClusterStatus", "ArchiveStatus", "ListJobs", "RegionStatus"];
 
     protected override IEnumerable<Demand> DemandsOf(ExamineClusterInput request)
-        => s_actions.Select(static action => new Demand(action, "*"));
+        => s_actions.Select(static action => new Demand($"dynacluster:{action}", "*"));
 
     protected override async ValueTask<Outcome<ExamineClusterOutput>> ActAsync(
         ExamineClusterInput request, RequestAccess access, CancellationToken token)

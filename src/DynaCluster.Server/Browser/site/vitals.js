@@ -47,7 +47,9 @@ const REQUESTS = {
   'Latency, p99': latencyOf,
   Errors(nodes) {
     const failed = rateOf(nodes, 'Failed requests (5xx)')
+    const denied = rateOf(nodes, 'Access denied')
     const note = `server errors (5xx), and ${figure(rateOf(nodes, 'Rejected requests (4xx)'))}/s rejected (4xx)`
+      + (denied > 0 ? `; ${figure(denied)}/s lack a valid key or permission (see dyna auth report)` : '')
     return { value: `${figure(failed)}/s`, tone: failed > 0 ? 'bad' : undefined, link: BY_ERRORS, note }
   },
   Throttled(nodes) {
@@ -74,9 +76,9 @@ function recoveryOf({ tables }) {
     ({ ...table, ms: Number(table.recoveryPeriodDays > 0 ? table.latestMs : table.schedule?.lastAtMs) }))
     .sort((a, b) => a.ms - b.ms)
   if (!oldest) return { value: 'None', tone: 'warn', link: '#/tables', note: 'no table is protected' }
-  const { tableName, ms, recoveryPeriodDays } = oldest
+  const { tableName, ms, recoveryPeriodDays, isStale } = oldest
   return {
-    value: ms ? duration(serverNow() - ms) : 'None yet',
+    value: ms ? duration(serverNow() - ms) : isStale ? 'Unknown' : 'None yet', // only a group's leader knows it
     tone: tables.some((table) => table.isStale) ? 'bad' : ms ? undefined : 'warn',
     link: `#/tables/${tableName}/backups`,
     note: `${tableName}${recoveryPeriodDays > 0 ? '' : ' (start of its last backup)'}, the oldest of `
