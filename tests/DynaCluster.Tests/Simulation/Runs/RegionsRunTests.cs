@@ -40,7 +40,8 @@ public sealed class RegionsRunTests
         // An early purge shows only if a write is delayed for longer than tombstones are held.
         RegionForms forms = new(2, NodeForms.Real)
         {
-            Mutant = RegionMutant.All[mutant], OutageMin = TimeSpan.FromSeconds(10),
+            Mutant = RegionMutant.All[mutant],
+            OutageMin = TimeSpan.FromSeconds(10),
         };
         int found = MutantTests.FindDetectingSeed(
             forms.Mutant.Checker, seed => RegionsRun.Run(seed, forms, Operations));
