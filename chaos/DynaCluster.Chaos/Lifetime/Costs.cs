@@ -17,13 +17,23 @@ internal sealed class Costs(Site site, Fleet home, Fleet other)
         new("Size of the archive", "MB", Noise: 5),
         new("Archive requests", "per day", Noise: 50),
         new("CPU time of all nodes", "µs per request", Noise: 100),
+        new("CPU time of all nodes", "% of the client's", Noise: 10),
     ];
 
-    /// <summary>Of the processes that run now.</summary>
-    public TimeSpan Cpu => Nodes.Select(static node => node.Process).OfType<NodeProcess>()
+    private IEnumerable<Member> Nodes => home.Nodes.Concat(other.Nodes);
+
+    private TimeSpan NodesCpu => Nodes.Select(static node => node.Process).OfType<NodeProcess>()
         .Aggregate(TimeSpan.Zero, static (sum, process) => sum + ProcessMeter.Cpu(process.Id));
 
-    private IEnumerable<Member> Nodes => home.Nodes.Concat(other.Nodes);
+    /// <summary>This process does the same work for each request at every age, so its time shows whether the machine
+    /// has become slower.</summary>
+    /// <returns>The CPU time of the nodes and that of this process during the load.</returns>
+    public async Task<(TimeSpan Nodes, TimeSpan Client)> MeasureCpuAsync(Func<Task> load)
+    {
+        (TimeSpan nodes, TimeSpan client) = (NodesCpu, Environment.CpuUsage.TotalTime);
+        await load();
+        return (NodesCpu - nodes, Environment.CpuUsage.TotalTime - client);
+    }
 
     /// <summary>Thread-safe.</summary>
     public void CountArchiveRequest() => Interlocked.Increment(ref _archiveRequests);
@@ -31,7 +41,8 @@ internal sealed class Costs(Site site, Fleet home, Fleet other)
     public void BeginStep() => Volatile.Write(ref _archiveRequests, 0);
 
     /// <param name="cpuPerRequest">During the step's load.</param>
-    public void EndStep(TimeSpan cpuPerRequest)
+    /// <param name="cpuRatio">Of the nodes to the client, during that load.</param>
+    public void EndStep(TimeSpan cpuPerRequest, double cpuRatio)
     {
         int oldest = home.Nodes[0].Process!.Id; // all nodes run when a step has settled
         double[] values =
@@ -40,6 +51,7 @@ internal sealed class Costs(Site site, Fleet home, Fleet other)
             Nodes.Max(static node => ProcessMeter.FolderBytes(node.Setup.Data)) / Megabyte,
             site.S3.Objects.Values.Sum(static content => (long)content.Length) / Megabyte,
             Volatile.Read(ref _archiveRequests) / site.Step.TotalDays, cpuPerRequest.TotalMicroseconds,
+            100 * cpuRatio,
         ];
         foreach ((Gauge gauge, double value) in Gauges.Zip(values))
         {

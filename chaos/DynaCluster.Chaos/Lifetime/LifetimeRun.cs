@@ -157,9 +157,9 @@ internal sealed class LifetimeRun : IAsyncDisposable
         await _home.UntilWholeAsync();
         _alerts.Begin();
         _access[0].Caller.TakeFailures();
-        (TimeSpan cpu, int requests, long loadMs) = (_costs.Cpu, _access[0].Caller.Requests, _site.Clock.NowMs);
-        await _app.LoadAsync();
-        cpu = (_costs.Cpu - cpu) / (_access[0].Caller.Requests - requests);
+        (int requests, long loadMs) = (_access[0].Caller.Requests, _site.Clock.NowMs);
+        (TimeSpan nodesCpu, TimeSpan clientCpu) = await _costs.MeasureCpuAsync(_app.LoadAsync);
+        TimeSpan perRequest = nodesCpu / (_access[0].Caller.Requests - requests);
         _recovery.NoteLoad(new TimeRange(loadMs, _site.Clock.NowMs));
         if (lasting?.HealAsync is { } heal)
         {
@@ -169,7 +169,7 @@ internal sealed class LifetimeRun : IAsyncDisposable
         else
         {
             await _check.CheckAllAsync();
-            _costs.EndStep(cpu);
+            _costs.EndStep(perRequest, nodesCpu / clientCpu);
         }
 
         Console.WriteLine($"day {_site.Clock.Day:0.0} ({_site.Clock.GetElapsedTime(begun).TotalSeconds:0.0} s): "
