@@ -67,6 +67,15 @@ internal sealed class CatalogAuthority(
         bool hasChanged = false;
         TableDefinition? unmerged = null;
         List<CatalogNotice> notices = [];
+        void Record(CatalogResponse applied)
+        {
+            if (hasChanged)
+            {
+                Audit.Note(request, applied, unmerged);
+                notices.ForEach(Log);
+            }
+        }
+
         CatalogAnswer answer = await DecideAsync(
             (edit, now, random) =>
             {
@@ -78,7 +87,8 @@ internal sealed class CatalogAuthority(
                 return outcome;
             },
             request.CalculateSize(),
-            token);
+            token,
+            Record);
         if (answer.Error is { } error)
         {
             return CatalogResponse.Failed(error);
@@ -86,12 +96,6 @@ internal sealed class CatalogAuthority(
 
         CatalogResponse response = answer.Response
             ?? throw new InvariantBrokenException("an evaluated change has a response");
-        if (hasChanged)
-        {
-            Audit.Note(request, response, unmerged);
-            notices.ForEach(Log);
-        }
-
         await WaitForEffectAsync(request, response, token);
         response.Revision = view.Current.Revision; // the change was applied before the write completed
         return response;
@@ -167,12 +171,13 @@ internal sealed class CatalogAuthority(
     /// Submits a change until it is decided, the time limit passes or another node may have become leader. Retrying is
     /// safe, because only a change that was not applied is retried.
     /// </summary>
-    public async Task<CatalogAnswer> DecideAsync(CatalogRule rule, int bytes, CancellationToken token)
+    public async Task<CatalogAnswer> DecideAsync(
+        CatalogRule rule, int bytes, CancellationToken token, Action<CatalogResponse>? onApplied = null)
     {
         long begun = time.GetTimestamp();
         while (true)
         {
-            CatalogAnswer answer = await SubmitAsync(new CatalogWrite(rule, bytes, Events), token);
+            CatalogAnswer answer = await SubmitAsync(new(rule, bytes, Events) { OnApplied = onApplied }, token);
             bool mayServe = replicas.Find(Group) is { } replica && (replica.IsAlone || replica.IsServing);
             if (answer.Error is not { Fate: RequestFate.NotApplied } || !mayServe
                 || time.GetElapsedTime(begun) >= s_waitMax)

@@ -13,6 +13,10 @@ namespace DynaCluster.Node.Groups;
 /// <param name="bytes">The size counted against the queue's limit.</param>
 internal sealed class CatalogWrite(CatalogRule rule, int bytes, ILogger events) : GroupWrite<CatalogAnswer>
 {
+    /// <summary>Called once when the write is applied, even if its caller has stopped waiting. It must not block.
+    /// </summary>
+    public Action<CatalogResponse>? OnApplied { get; set; }
+
     public override TableVersion Table => default;
 
     public override int Bytes => bytes;
@@ -41,6 +45,17 @@ internal sealed class CatalogWrite(CatalogRule rule, int bytes, ILogger events) 
         }
 
         Decide(new CatalogAnswer(null, outcome.Value));
+    }
+
+    public override void End(WriteOutcome fate)
+    {
+        if (fate == WriteOutcome.Applied && Decision?.Response is { } response)
+        {
+            OnApplied?.Invoke(response);
+        }
+
+        OnApplied = null;
+        base.End(fate);
     }
 
     protected override CatalogAnswer Failure(RequestError error) => new(error, null);

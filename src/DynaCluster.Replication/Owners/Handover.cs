@@ -138,13 +138,28 @@ internal sealed class Handover(uint tableId, HandoverParts parts)
             step = HandoverStep.Unseal;
         }
 
-        if (await StepAsync(closed, step, token, tokens.IsPossible) is not null && step == HandoverStep.Commit)
-        {
-            double milliseconds = _role.Time.GetElapsedTime(_seal.At).TotalMilliseconds;
-            _role.Log.TableHandedOver(table.Name, successor.Definition.Name, milliseconds);
-        }
-
+        await EndSealAsync(closed, step, successor, tokens.IsPossible, token);
         return step != HandoverStep.Unseal || Find() is { Definition.Global.Ownership.Sealed: true };
+    }
+
+    private async Task EndSealAsync(
+        TableDefinition table, HandoverStep step, RegionLink successor, bool hasHandedOver, CancellationToken token)
+    {
+        TableDefinition? changed = null;
+        try
+        {
+            changed = await StepAsync(table, step, token, hasHandedOver);
+        }
+        finally
+        {
+            // The commit cancels this task, and can do so before its response arrives.
+            changed ??= token.IsCancellationRequested ? _role.Catalog.Current.Find(tableId)?.Definition : null;
+            if (step == HandoverStep.Commit && changed?.Global?.Ownership?.Owner == successor.Id)
+            {
+                double milliseconds = _role.Time.GetElapsedTime(_seal.At).TotalMilliseconds;
+                _role.Log.TableHandedOver(table.Name, successor.Definition.Name, milliseconds);
+            }
+        }
     }
 
     private async Task<HandoverStep> DecideAsync(

@@ -40,6 +40,7 @@ public sealed class StrongTableTests(StrongLab lab) : IClassFixture<StrongLab>
         await lab.Us.DoAsync("UpdateTable", table, StrongLab.Members("Delete", hasWitness));
         await lab.Us.UntilAsync(table, "ACTIVE");
         await lab.Eu.UntilAsync(table, "absent");
+        await UntilStretchLogsAsync($"Table {table} is now owned by us-east-1");
         await stop.CancelAsync();
         Assert.Equal(
             (await counting, 8), (await lab.Us.ReadAsync(table, "count"), await lab.Us.ReadAsync(table, "old")));
@@ -243,9 +244,7 @@ public sealed class StrongTableTests(StrongLab lab) : IClassFixture<StrongLab>
             mirror, (await watch.TableAsync(Table, Token)).Global, StrongLab.Stretch, owner.Cluster, Token));
 
         await lab.Us.DoAsync("UpdateTable", Table, StrongLab.Members("Delete", hasWitness: false));
-        await Eventually.IsSoAsync("the handover is cancelled", () => Task.FromResult(
-            Directory.GetFiles(Path.Combine(lab.Cli.Folder, StrongLab.Stretch), "*.log")
-                .SelectMany(File.ReadLines).Any(static line => line.Contains("differ from the owner"))));
+        await UntilStretchLogsAsync("differ from the owner");
         await lab.Us.UntilAsync(Table, "STRONG ACTIVE ACTIVE ACTIVE");
         Assert.Equal(1, await lab.Us.ReadAsync(Table, "a"));
 
@@ -366,6 +365,10 @@ public sealed class StrongTableTests(StrongLab lab) : IClassFixture<StrongLab>
     private static Task UntilMirroredAsync(StrongRegion region, string table, string key, int value)
         => Eventually.IsSoAsync(
         $"{region.Name} has the write", async () => await region.ReadAsync(table, key, isStrong: false) == value);
+
+    private Task UntilStretchLogsAsync(string text) => Eventually.IsSoAsync($"a stretch node logs {text}", ()
+        => Task.FromResult(Directory.GetFiles(Path.Combine(lab.Cli.Folder, StrongLab.Stretch), "*.log")
+            .SelectMany(File.ReadLines).Any(line => line.Contains(text))));
 
     private async Task CreateAsync(string table)
     {
