@@ -14,7 +14,8 @@ internal sealed class SampleLoad(AmazonDynamoDBClient client)
 
     private int _turn;
 
-    /// <summary>Gives the table a time to live and a global index, and creates one with a vector index.</summary>
+    /// <summary>Gives the table a time to live and a global index, and creates one whose writes wait for its
+    /// vector index.</summary>
     public async Task PrepareAsync()
     {
         await CreateVectorTableAsync();
@@ -76,6 +77,7 @@ internal sealed class SampleLoad(AmazonDynamoDBClient client)
             AttributeDefinitions = [new("pk", ScalarAttributeType.S)],
             BillingMode = BillingMode.PAY_PER_REQUEST,
             VectorIndexes = [index],
+            Tags = [new() { Key = "dynacluster:consistent-indexes", Value = "on" }],
         });
         await Clients.WaitForActiveAsync(client, VectorTable);
     }
