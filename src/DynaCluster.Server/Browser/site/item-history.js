@@ -28,7 +28,7 @@ function rowsOf({ before, changes }, restore) {
   /** @type {(item: Item, name: string) => View} */
   const wholeItem = (item, name) => html`
     <${Folded} summary="Whole item" content=${() => html`<${Command} text=${toJson(item, '\n')} />`} />
-    <${Button} class="link" aria-label="Restore the version ${name}" onClick=${() => restore(item)}>
+    <${Button} class="link" aria-label="Restore this version from ${name}" onClick=${() => restore(item)}>
       Restore this version
     <//>`
   const versions = [before, ...changes.map((change) => change.item)].map((item) => item && fromProto(item))
@@ -39,7 +39,7 @@ function rowsOf({ before, changes }, restore) {
       html`<strong class=${tone}>${event}</strong>
         <div class="quiet">${dateTime(timeMs).replace(' ', '\n') + fractionOf(timeMs)}</div>`,
       html`<${Diff} before=${old} after=${now} />
-        ${now && wholeItem(now, `of ${dateTime(timeMs)}${fractionOf(timeMs)}`)}`,
+        ${now && wholeItem(now, dateTime(timeMs) + fractionOf(timeMs))}`,
     ]
   })
   const first = versions[0] && [html`<strong>Before</strong>`, wholeItem(versions[0], 'before these changes')]
