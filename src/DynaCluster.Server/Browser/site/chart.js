@@ -7,6 +7,8 @@ const HEIGHT = 150, HUES = 6
 const MOVES = new Map([['ArrowLeft', -1], ['ArrowRight', 1], ['Home', -Infinity], ['End', Infinity]])
 const DARK = matchMedia('(prefers-color-scheme: dark)')
 
+document.head.append(Object.assign(document.createElement('link'), { rel: 'stylesheet', href: 'library-charts.css' }))
+
 const tick = new Intl.NumberFormat('en', { maximumSignificantDigits: 3, notation: 'compact' }).format
 
 /**
