@@ -49,6 +49,7 @@ for (const hand of HANDS) {
     const checks = await region(user, 'Doctor').locator('li > strong').allTextContents()
     const { findings, advice } = JSON.parse((await dyna('doctor', '--json').catch((error) => error)).stdout)
     assert.deepEqual(checks, [...findings, ...advice].map((one) => one.check))
+    assert.deepEqual(await region(user, 'Doctor').locator('li:not(:has(a)) > strong').allTextContents(), [])
     await user.use(region(user, 'Doctor').locator('li', { hasText: 'unprotected-table' }).getByRole('link'))
     await user.sees('No backups are scheduled')
     await user.follow('Overview')
@@ -59,18 +60,6 @@ for (const hand of HANDS) {
     await user.sees('Node address')
   })
 }
-
-test('throttling is shown, and its link leads to the table', async (t) => {
-  const { TableArn: ResourceArn } = (await server.call('DescribeTable', { TableName: 'drafts' })).Table
-  await server.call('TagResource', { ResourceArn, Tags: [{ Key: 'dynacluster:refuse-every', Value: '1' }] })
-  const user = await visit(t, overview)
-  await until(async () => {
-    await server.post('DynamoDB_20120810.GetItem', { TableName: 'drafts', Key: { id: { S: 'a' } } })
-    return await figureOf(user, 'Throttled') > 0
-  })
-  await user.use(region(user, 'Throttled').getByRole('link'))
-  await user.page.locator('tbody tr').first().getByText('drafts').waitFor()
-})
 
 test('a node that is down is left out of the figures, and the doctor names it', async (t) => {
   const user = await visit(t, overview)
@@ -83,6 +72,18 @@ test('a node that is down is left out of the figures, and the doctor names it', 
   await shoot(user, 'docs-killed')
   await user.use(finding.getByRole('link'))
   await user.sees('The node is unreachable')
+})
+
+test('throttling is shown, and its link leads to the table', async (t) => {
+  const { TableArn: ResourceArn } = (await server.call('DescribeTable', { TableName: 'drafts' })).Table
+  await server.call('TagResource', { ResourceArn, Tags: [{ Key: 'dynacluster:refuse-every', Value: '1' }] })
+  const user = await visit(t, overview)
+  await until(async () => {
+    await server.post('DynamoDB_20120810.GetItem', { TableName: 'drafts', Key: { id: { S: 'a' } } })
+    return await figureOf(user, 'Throttled') > 0
+  })
+  await user.use(region(user, 'Throttled').getByRole('link'))
+  await user.page.locator('tbody tr').first().getByText('drafts').waitFor()
 })
 
 test('without a quorum, the recovery point is unknown, not absent', async (t) => {

@@ -8,24 +8,28 @@ import { denialOf } from './permissions.js'
 import { nodeLabel, nodeLink } from './status.js'
 import { clock, countOf } from './text.js'
 
-const TABLES_MAX = 5, PROBLEMS_SHOWN = 3
+const LINKS_MAX = 5, PROBLEMS_SHOWN = 3
 /** The tab of a table on which its finding is resolved. @type {Record<string, string>} */
 const TABS = { 'unprotected-table': 'backups' }
 /** The page for a finding that names no node or table. @type {Record<string, string[]>} */
 const PAGES = {
   'application-users': ['#/access', 'Access'], backups: ['#/tables', 'Tables'],
-  'default-protection': ['#/tables', 'Tables'],
+  'default-protection': ['#/tables', 'Tables'], 'open-trust': ['#/access', 'Access'],
+  'unchecked-regions': ['#/tables', 'Tables'],
 }
+/** The findings that concern all nodes, and name none. */
+const OF_ALL_NODES = ['encryption', 'versions', 'zones']
 
 /** @param {ClusterFinding} finding */
 function linksOf({ Check, Nodes = [], Tables = [] }) {
+  const hidden = Math.max(0, Nodes.length - LINKS_MAX) + Math.max(0, Tables.length - LINKS_MAX)
   const links = [
-    ...Nodes.map((id) => [nodeLink(id), `node ${nodeLabel(id)}`]),
-    ...Tables.slice(0, TABLES_MAX).map((name) => [`#/tables/${name}/${TABS[Check] ?? 'settings'}`, name]),
+    ...Nodes.slice(0, LINKS_MAX).map((id) => [nodeLink(id), `node ${nodeLabel(id)}`]),
+    ...Tables.slice(0, LINKS_MAX).map((name) => [`#/tables/${name}/${TABS[Check] ?? 'settings'}`, name]),
     ...PAGES[Check] ? [PAGES[Check]] : [],
   ]
   return html`${links.map(([href, text], i) => html`${i > 0 ? ', ' : ' '}<a href=${href}>${text}</a>`)}
-    ${Tables.length > TABLES_MAX && ` and ${Tables.length - TABLES_MAX} more`}`
+    ${hidden > 0 && ` and ${hidden} more`}`
 }
 
 /** @param {ClusterFinding[]} findings */
@@ -49,6 +53,7 @@ export function Doctor({ status, nodes }) {
   const at = answer.value?.at, troubled = nodes.filter((node) => node.tone !== 'good').map((node) => node.id)
   const findings = (answer.value?.findings ?? [])
     .map((one) => one.Check === 'replicas' ? { ...one, Nodes: troubled } : one)
+    .map((one) => OF_ALL_NODES.includes(one.Check) ? { ...one, Nodes: nodes.map((node) => node.id) } : one)
   const problems = findings.filter((one) => !one.IsAdvice), advice = findings.filter((one) => one.IsAdvice)
   const rest = [...problems.slice(PROBLEMS_SHOWN), ...advice]
   const more = [
