@@ -16,6 +16,8 @@ public sealed class NodeProcess : IDisposable
 
     public bool HasExited => _process.HasExited;
 
+    public int ExitCode => _process.ExitCode;
+
     public static NodeProcess Start(NodeSetup place, IEnumerable<string> options)
     {
         ProcessStartInfo start = ServerBinary.Start(

@@ -16,12 +16,13 @@ internal sealed partial class AlertJudge : IAsyncDisposable
     private readonly WatchedProcess _process;
     private readonly HttpClient _http;
     private string _targets = "";
-    private long _begun;
+    private long _judged;
 
     public AlertJudge(Site site, params Fleet[] fleets)
     {
         (_site, _fleets) = (site, fleets);
-        Begin();
+        _judged = site.Clock.GetTimestamp();
+        ListTargets();
         string address = $"127.0.0.1:{FreePorts.Take()}", settings = site.Folder.At("prometheus.yaml");
         File.WriteAllText(settings, $$"""
             global: { scrape_interval: 1s }
@@ -40,19 +41,13 @@ internal sealed partial class AlertJudge : IAsyncDisposable
     [GeneratedRegex(@"\[\d+[smhd]\]")]
     private static partial Regex Window { get; }
 
-    /// <summary>From now on, the rules' windows of time reach back to this moment.</summary>
-    public void Begin()
-    {
-        _begun = _site.Clock.GetTimestamp();
-        ListTargets();
-    }
-
-    /// <summary>Waits until all alerts have ended, except those that have a cause.</summary>
+    /// <summary>Waits until all alerts have ended, except those that have a cause. The rules' windows of time reach
+    /// back to the start of the previous call, so no event falls between two calls.</summary>
     public async Task JudgeAsync(IReadOnlyCollection<string> caused)
     {
         ListTargets();
         int nodes = _fleets.Sum(static fleet => fleet.Nodes.Count);
-        long nowMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+        long nowMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds(), begun = _site.Clock.GetTimestamp();
         await _site.UntilAsync(async () =>
             !await IsReadyAsync()
             || await QueryAsync($"count(timestamp(up) * 1000 > {nowMs}) == {nodes} and count(up) == {nodes}") is []
@@ -60,7 +55,7 @@ internal sealed partial class AlertJudge : IAsyncDisposable
                 : null);
         await _site.UntilAsync(async () =>
         {
-            string window = $"[{(int)_site.Clock.GetElapsedTime(_begun).TotalMilliseconds + 1}ms]";
+            string window = $"[{(int)_site.Clock.GetElapsedTime(_judged).TotalMilliseconds + 1}ms]";
             string[] firing = await QueryAsync(string.Join(
                 " or ",
                 from alert in AlertList.All
@@ -69,6 +64,7 @@ internal sealed partial class AlertJudge : IAsyncDisposable
                 select $"""label_replace(({condition}), "alert", "{alert.Name}", "", "")"""));
             return firing is [] ? null : $"Alerts fire without a cause: {string.Join(", ", firing)}";
         });
+        _judged = begun;
     }
 
     public ValueTask DisposeAsync()

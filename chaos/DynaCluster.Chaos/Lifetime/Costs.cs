@@ -1,17 +1,19 @@
+using System.Globalization;
 using DynaCluster.Processes;
 
 namespace DynaCluster.Chaos.Lifetime;
 
 /// <summary>Measures what a step has cost.</summary>
-internal sealed class Costs(Site site, Fleet home, Fleet other)
+internal sealed class Costs(Site site, Fleet home, Fleet other) : IDisposable
 {
     private const double Megabyte = 1e6;
 
+    private readonly HttpClient _http = new();
     private int _archiveRequests;
 
     public IReadOnlyList<Gauge> Gauges { get; } =
     [
-        new("Private memory of the oldest node", "MB", Noise: 20),
+        new("Memory of the oldest node, without its caches", "MB", Noise: 20),
         new("Descriptors of the oldest node", "open", Noise: 20),
         new("Disk space of the fullest node", "MB", Noise: 20),
         new("Size of the archive", "MB", Noise: 5),
@@ -25,8 +27,8 @@ internal sealed class Costs(Site site, Fleet home, Fleet other)
     private TimeSpan NodesCpu => Nodes.Select(static node => node.Process).OfType<NodeProcess>()
         .Aggregate(TimeSpan.Zero, static (sum, process) => sum + ProcessMeter.Cpu(process.Id));
 
-    /// <summary>This process does the same work for each request at every age, so its time shows whether the machine
-    /// has become slower.</summary>
+    /// <summary>This process does about the same work for each request at every age, so its time shows whether the
+    /// machine has become slower.</summary>
     /// <returns>The CPU time of the nodes and that of this process during the load.</returns>
     public async Task<(TimeSpan Nodes, TimeSpan Client)> MeasureCpuAsync(Func<Task> load)
     {
@@ -42,12 +44,13 @@ internal sealed class Costs(Site site, Fleet home, Fleet other)
 
     /// <param name="cpuPerRequest">During the step's load.</param>
     /// <param name="cpuRatio">Of the nodes to the client, during that load.</param>
-    public void EndStep(TimeSpan cpuPerRequest, double cpuRatio)
+    public async Task EndStepAsync(TimeSpan cpuPerRequest, double cpuRatio)
     {
         int oldest = home.Nodes[0].Process!.Id; // all nodes run when a step has settled
+        double cached = await ReadCachedBytesAsync(home.Nodes[0].Setup);
         double[] values =
         [
-            ProcessMeter.PrivateBytes(oldest) / Megabyte, ProcessMeter.Descriptors(oldest),
+            (ProcessMeter.PrivateBytes(oldest) - cached) / Megabyte, ProcessMeter.Descriptors(oldest),
             Nodes.Max(static node => ProcessMeter.FolderBytes(node.Setup.Data)) / Megabyte,
             site.S3.Objects.Values.Sum(static content => (long)content.Length) / Megabyte,
             Volatile.Read(ref _archiveRequests) / site.Step.TotalDays, cpuPerRequest.TotalMicroseconds,
@@ -57,5 +60,18 @@ internal sealed class Costs(Site site, Fleet home, Fleet other)
         {
             gauge.Samples.Add((site.Clock.Day, value));
         }
+    }
+
+    public void Dispose() => _http.Dispose();
+
+    /// <summary>The small load takes months to fill the caches. What exceeds their limit counts as growth.</summary>
+    private async Task<double> ReadCachedBytesAsync(NodeSetup node)
+    {
+        string[] lines = (await _http.GetStringAsync($"http://{node.Host}:{node.AdminPort}/metrics", site.Token))
+            .Split('\n');
+        double Bytes(string name) => lines
+            .Where(line => line.StartsWith($"dynacluster_{name}_bytes", StringComparison.Ordinal))
+            .Sum(static line => double.Parse(line.Split(' ')[1], CultureInfo.InvariantCulture));
+        return Math.Min(Bytes("cache_limit"), Bytes("cache_used") + Bytes("row_cache_size"));
     }
 }

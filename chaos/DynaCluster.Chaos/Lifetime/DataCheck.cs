@@ -11,10 +11,11 @@ internal sealed class DataCheck(AppAccess home, AppAccess other, WriteRecord rec
     private const int SlackMs = 100;
 
     private readonly StreamMirror[] _mirrors = [new(home, Tables.Orders), new(other, Tables.Orders)];
+    private int _restores;
 
     public long StreamRecords => _mirrors.Sum(static mirror => mirror.Applied);
 
-    public int Restores { get; private set; }
+    public int Restores => _restores;
 
     private Site Site => home.Fleet.Site;
 
@@ -34,6 +35,7 @@ internal sealed class DataCheck(AppAccess home, AppAccess other, WriteRecord rec
 
         await EventuallyAsync("TTL", Tables.Sessions, async () => await home.Caller.ScanAsync(Tables.Sessions));
         await EventuallyAsync("The GSI", Tables.Queue, async () => await home.Caller.ScanAsync(Tables.Queue, OfIndex));
+        await EventuallyAsync("The vector index", Tables.Notes, () => SearchAllAsync(home.Caller, Tables.Notes));
         await EventuallyAsync("The replica", Tables.Orders, async () => await other.Caller.ScanAsync(Tables.Orders));
         foreach ((AppAccess region, StreamMirror mirror) in new[] { home, other }.Zip(_mirrors))
         {
@@ -48,16 +50,35 @@ internal sealed class DataCheck(AppAccess home, AppAccess other, WriteRecord rec
         }
     }
 
-    /// <param name="source">The table of which the items are a copy.</param>
-    public void CheckRestored(string source, List<JsonElement> items, long timeMs)
+    /// <param name="source">The table from which the copy was restored.</param>
+    public async Task CheckRestoredAsync(Caller caller, string source, string copy, long timeMs)
     {
+        string restore = $"The restore of {source} as of {DateTimeOffset.FromUnixTimeMilliseconds(timeMs):O}";
+        List<JsonElement> items = await caller.ScanAsync(copy);
         string? difference = record.FindDifference(source, items, new TimeRange(timeMs - SlackMs, timeMs + SlackMs))
             ?? (source == Tables.Accounts && items.Sum(static one => Items.Number(one.GetProperty("balance"))) != 0
                 ? "It has a part of a transaction."
                 : null);
-        ViolationException.ThrowIfAny(difference is null
-            ? null
-            : $"The restore of {source} as of {DateTimeOffset.FromUnixTimeMilliseconds(timeMs):O}: {difference}");
-        Restores++;
+        ViolationException.ThrowIfAny(difference is null ? null : $"{restore}: {difference}");
+        if (source is Tables.Orders or Tables.Queue or Tables.Notes)
+        {
+            string[] digests = [.. items.Select(WriteRecord.DigestOf).Order()];
+            await Site.UntilAsync(async () =>
+                (source == Tables.Notes ? await SearchAllAsync(caller, copy) : await caller.ScanAsync(copy, OfIndex))
+                    .Select(WriteRecord.DigestOf).Order().SequenceEqual(digests)
+                    ? null
+                    : $"{restore}: Its index differs from its items.");
+        }
+
+        Interlocked.Increment(ref _restores);
     }
+
+    /// <summary>The table has fewer items than a search can return. A search writes the element 1 as 1.0.</summary>
+    private static async Task<IEnumerable<JsonElement>> SearchAllAsync(Caller caller, string table)
+        => (await caller.CallAsync("SearchVectors", $$"""
+            {"TableName":"{{table}}","IndexName":"{{Tables.VectorIndex}}","TopK":100,
+             "SearchVector":[{{string.Join(',', Enumerable.Repeat("{\"N\":\"1\"}", Tables.Dimensions))}}],
+             "ProjectionExpression":"pk, v, meaning"}
+            """)).GetProperty("SearchResults").EnumerateArray()
+            .Select(static one => JsonElement.Parse($"{one.GetProperty("Item")}".Replace(".0\"", "\"")));
 }

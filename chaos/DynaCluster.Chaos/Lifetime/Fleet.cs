@@ -78,14 +78,15 @@ internal sealed class Fleet : IAsyncDisposable
     /// <summary>Starts a node with an empty data directory. The first one creates a cluster.</summary>
     public Member Add(string zone, params string[] options)
     {
-        Dictionary<string, string> environment = new(Site.Clock.Environment)
-        {
-            ["AWS_ACCESS_KEY_ID"] = "chaos",
-            ["AWS_SECRET_ACCESS_KEY"] = "chaos",
-            ["AWS_EC2_METADATA_DISABLED"] = "true",
-        };
-        Member node = new(Site.NewNode() with { Zone = zone, Environment = environment }, Site);
-        Start(node, options);
+        Nodes = Nodes.Add(StartNew(zone, options));
+        return Nodes[^1];
+    }
+
+    /// <summary>Like a load balancer, it sends requests to the new node only when that is ready.</summary>
+    public async Task<Member> AddWhenReadyAsync(string zone)
+    {
+        Member node = StartNew(zone, []);
+        await Site.UntilAsync(async () => await node.IsReadyAsync() ? null : $"{node.Setup.Name} is not ready.");
         Nodes = Nodes.Add(node);
         return node;
     }
@@ -188,5 +189,18 @@ internal sealed class Fleet : IAsyncDisposable
         {
             await node.DisposeAsync();
         }
+    }
+
+    private Member StartNew(string zone, string[] options)
+    {
+        Dictionary<string, string> environment = new(Site.Clock.Environment)
+        {
+            ["AWS_ACCESS_KEY_ID"] = "chaos",
+            ["AWS_SECRET_ACCESS_KEY"] = "chaos",
+            ["AWS_EC2_METADATA_DISABLED"] = "true",
+        };
+        Member node = new(Site.NewNode() with { Zone = zone, Environment = environment }, Site);
+        Start(node, options);
+        return node;
     }
 }

@@ -16,7 +16,7 @@ internal sealed class KeyActions(AppAccess home, AppAccess other)
     [
         Renewal,
         new("replace the CAs", () => ChangeCertificatesAsync("add-authority", "renew", "drop-authority")),
-        new("rotate the master key", RotateMasterKeyAsync) { IsEarly = true },
+        new("rotate the master key", RotateMasterKeyAsync) { IsEarly = true, FailsRequests = true },
         new("rotate the data keys", () => home.Fleet.Dyna.RunAsync("encryption", "rotate")),
         new("rotate the keyring and the access key", RotateAccessAsync),
     ];

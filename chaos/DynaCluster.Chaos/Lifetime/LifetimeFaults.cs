@@ -10,14 +10,15 @@ internal sealed class LifetimeFaults(Fleet home, Fleet other, Random random)
 
     public Incident[] All =>
     [
-        new("kill a node", () => KillAsync(home, Younger())),
-        new("kill all but the oldest node", () => KillAsync(home, [.. home.Nodes.Skip(1)])),
+        new("kill a node", () => KillAsync(home, Younger())) { FailsRequests = true },
+        new("kill all but the oldest node", () => KillAsync(home, [.. home.Nodes.Skip(1)])) { FailsRequests = true },
         new("kill the other region", () => KillAsync(other, [.. other.Nodes])),
-        new("pause a node", PauseAsync),
+        new("pause a node", PauseAsync) { FailsRequests = true },
         new("a node is down for a step", () => Younger().StopAsync(Signals.Kill))
         {
             HealAsync = () => StartStoppedAsync(home),
             Causes = ["NodeNotReady", "GroupsDegraded", "ReplicaBehind"],
+            FailsRequests = true,
         },
         new("the other region is down for a step", () => other.Nodes[0].StopAsync(Signals.Kill))
         {

@@ -37,7 +37,7 @@ internal sealed class LifetimeRun : IAsyncDisposable
         _app = new(_access[0], _access[1], _record, new Random(seeds.Next()));
         (_check, _costs) = (new(_access[0], _access[1], _record), new(site, _home, _other));
         (_findings, _keys) = (new(days, seed, _costs.Gauges), new(_access[0], _access[1]));
-        _recovery = new(_access[0], _check, new Random(seeds.Next()));
+        _recovery = new(_access[0], _access[1], _check, new Random(seeds.Next()));
         LifetimeFaults faults = new(_home, _other, new Random(seeds.Next()));
         Incident[] actions =
         [
@@ -77,9 +77,10 @@ internal sealed class LifetimeRun : IAsyncDisposable
         {
             await run.LiveAsync();
         }
-        catch (ViolationException violation)
+        catch (Exception error) when (!token.IsCancellationRequested)
         {
-            run._findings.Violations.Add($"Day {site.Clock.Day:0.0}: {violation.Message}");
+            run._findings.Violations.Add(
+                $"Day {site.Clock.Day:0.0}: {(error is ViolationException ? error.Message : error)}");
         }
 
         return run.Conclude();
@@ -88,6 +89,7 @@ internal sealed class LifetimeRun : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         Array.ForEach(_access, static access => access.Dispose());
+        _costs.Dispose();
         await _alerts.DisposeAsync();
         await _home.DisposeAsync();
         await _other.DisposeAsync();
@@ -113,14 +115,13 @@ internal sealed class LifetimeRun : IAsyncDisposable
             _record.ForgetBefore(_site.Clock.NowMs - (long)TimeSpan.FromDays(3 * RetentionDays).TotalMilliseconds);
         }
 
-        string backups = await _home.Dyna.RunAsync("backup", "list");
-        ViolationException.ThrowIfAny(
-            _findings.Days < Gauge.FirstDay || backups.Contains("incremental", StringComparison.Ordinal)
-                ? null
-                : $"No backup is incremental: {backups}");
         await _home.Dyna.VerifyAsync();
         await _home.Dyna.RunAsync("backup", "status", "--check");
-        await _time.HurryAsync(_home.UntilArchivedAsync(_site.Clock.NowMs));
+        await _time.HurryAsync(
+            Task.WhenAll(_home.UntilArchivedAsync(_site.Clock.NowMs), _other.UntilArchivedAsync(_site.Clock.NowMs)));
+        await SettleAsync([]);
+        await _recovery.RestoreAbroadAsync();
+        await (_findings.Days < Gauge.FirstDay ? Task.CompletedTask : _recovery.RestoreIncrementalAsync());
         await _recovery.RestoreEverythingAsync();
     }
 
@@ -141,7 +142,7 @@ internal sealed class LifetimeRun : IAsyncDisposable
         await Tables.CreateAsync(_home, _other);
         await _app.FillAsync();
         await _app.LoadAsync();
-        await SettleAsync();
+        await SettleAsync(["WritesRefused"]); // while nodes joined
     }
 
     /// <param name="lasting">The incident that has begun before this step, and ends with it.</param>
@@ -155,7 +156,6 @@ internal sealed class LifetimeRun : IAsyncDisposable
             lasting is null ? _home.UntilArchivedAsync(before) : Task.CompletedTask,
             lasting is null ? _other.UntilArchivedAsync(before) : Task.CompletedTask));
         await _home.UntilWholeAsync();
-        _alerts.Begin();
         _access[0].Caller.TakeFailures();
         (int requests, long loadMs) = (_access[0].Caller.Requests, _site.Clock.NowMs);
         (TimeSpan nodesCpu, TimeSpan clientCpu) = await _costs.MeasureCpuAsync(_app.LoadAsync);
@@ -163,13 +163,12 @@ internal sealed class LifetimeRun : IAsyncDisposable
         _recovery.NoteLoad(new TimeRange(loadMs, _site.Clock.NowMs));
         if (lasting?.HealAsync is { } heal)
         {
-            await heal();
-            await SettleAsync();
+            await RunUnderWritesAsync(lasting, heal);
         }
         else
         {
             await _check.CheckAllAsync();
-            _costs.EndStep(perRequest, nodesCpu / clientCpu);
+            await _costs.EndStepAsync(perRequest, nodesCpu / clientCpu);
         }
 
         Console.WriteLine($"day {_site.Clock.Day:0.0} ({_site.Clock.GetElapsedTime(begun).TotalSeconds:0.0} s): "
@@ -183,14 +182,7 @@ internal sealed class LifetimeRun : IAsyncDisposable
         long begun = _site.Clock.GetTimestamp();
         try
         {
-            if (incident.HealAsync is not null)
-            {
-                await incident.RunAsync();
-                return;
-            }
-
-            await _app.TrickleAsync(incident.RunAsync());
-            await SettleAsync();
+            await (incident.HealAsync is null ? RunUnderWritesAsync(incident, incident.RunAsync) : incident.RunAsync());
         }
         finally
         {
@@ -198,17 +190,32 @@ internal sealed class LifetimeRun : IAsyncDisposable
         }
     }
 
-    /// <summary>After an incident, which may have made writes fail.</summary>
-    private async Task SettleAsync()
+    private async Task RunUnderWritesAsync(Incident incident, Func<Task> part)
+    {
+        Caller caller = _access[0].Caller;
+        await _app.TrickleAsync(part());
+        if (caller.TakeFailures() is { Length: > 0 } failures)
+        {
+            Console.WriteLine($"    requests have failed{failures}");
+            if (!incident.FailsRequests)
+            {
+                _findings.Violations.Add($"Day {_site.Clock.Day:0.0}: \"{incident.Name}\" fails requests{failures}");
+            }
+        }
+
+        await SettleAsync(incident.FailsRequests ? ["WritesRefused"] : []);
+    }
+
+    /// <param name="caused">The alerts that may fire.</param>
+    private async Task SettleAsync(string[] caused)
     {
         await Task.WhenAll(_home.UntilWholeAsync(), _other.UntilWholeAsync());
-        await _time.HurryAsync(Task.WhenAll(_check.CheckAllAsync(), _alerts.JudgeAsync([Incident.WritesRefused])));
-        _alerts.Begin();
+        await _time.HurryAsync(Task.WhenAll(_check.CheckAllAsync(), _alerts.JudgeAsync(caused)));
     }
 
     private LifetimeFindings Conclude()
     {
-        _findings.Violations.AddRange(LogCheck.FindViolations(_site.Folder));
+        _findings.Violations.AddRange(LogCheck.FindViolations(_site.Folder).Union(LogCheck.FindErrors(_site.Folder)));
         _findings.Violations.AddRange(
             from gauge in _costs.Gauges where gauge.KeepsGrowing select $"This keeps growing. {gauge.Summary}");
         _findings.Checked = $"{_findings.Incidents.Count} faults and actions, {_check.Restores} restored tables and "

@@ -24,10 +24,32 @@ internal sealed class Member(NodeSetup setup, Site site) : IAsyncDisposable
         if (Process is { } process)
         {
             Process = null;
-            process.Send(signal);
-            bool hasEnded = await process.WaitForExitAsync(s_stopPatience);
-            process.Dispose();
-            ViolationException.ThrowIfAny(hasEnded ? null : $"{setup.Name} does not end after the signal {signal}.");
+            using (process)
+            {
+                ViolationException.ThrowIfAny(
+                    process.HasExited ? $"{setup.Name} has exited: {File.ReadLines(setup.Log).Last()}" : null);
+                process.Send(signal);
+                ViolationException.ThrowIfAny(
+                    !await process.WaitForExitAsync(s_stopPatience) ? $"{setup.Name} ignores the signal {signal}."
+                    : signal == Signals.Terminate && process.ExitCode != 0
+                    ? $"{setup.Name} stops with the exit code {process.ExitCode}."
+                    : null);
+            }
+        }
+    }
+
+    public async Task<bool> IsReadyAsync()
+    {
+        using HttpClient http = new();
+        try
+        {
+            using HttpResponseMessage response =
+                await http.GetAsync($"http://{setup.Host}:{setup.AdminPort}/readyz", site.Token);
+            return response.IsSuccessStatusCode;
+        }
+        catch (HttpRequestException)
+        {
+            return false; // it does not listen yet
         }
     }
 
@@ -35,5 +57,11 @@ internal sealed class Member(NodeSetup setup, Site site) : IAsyncDisposable
     public int CountOf(string logEvent)
         => File.ReadLines(setup.Log).Count(line => line.Contains($"\"{logEvent}\"", StringComparison.Ordinal));
 
-    public async ValueTask DisposeAsync() => await StopAsync(Signals.Kill);
+    public async ValueTask DisposeAsync()
+    {
+        using NodeProcess? process = Process;
+        Process = null;
+        process?.Send(Signals.Kill);
+        await (process?.WaitForExitAsync(s_stopPatience) ?? Task.CompletedTask);
+    }
 }

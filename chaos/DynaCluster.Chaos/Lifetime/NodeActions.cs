@@ -6,16 +6,14 @@ namespace DynaCluster.Chaos.Lifetime;
 /// <summary>The manual's procedures that change programs and nodes. The oldest node is never taken away.</summary>
 internal sealed class NodeActions(Fleet home, Fleet other, Random random)
 {
-    private const int Zones = 3;
-
     /// <summary>The upgrade is first.</summary>
     public Incident[] All =>
     [
-        new("upgrade", UpgradeAsync) { IsEarly = true },
+        new("upgrade", UpgradeAsync) { IsEarly = true, FailsRequests = true },
         new("split a group", SplitAsync) { IsEarly = true },
-        new("grow, and drain a node", GrowAndDrainAsync),
+        new("grow, and drain a node", GrowAsync) { HealAsync = DrainAsync },
         new("replace a machine", ReplaceAsync),
-        new("replace a lost node", ReplaceLostAsync),
+        new("replace a lost node", ReplaceLostAsync) { FailsRequests = true },
     ];
 
     /// <summary>A later upgrade goes to the same program. The first one also turns on what the former lacked.</summary>
@@ -48,16 +46,15 @@ internal sealed class NodeActions(Fleet home, Fleet other, Random random)
         await home.Dyna.VerifyAsync();
     }
 
-    /// <summary>The fourth node stays until this action's next turn.</summary>
-    private async Task GrowAndDrainAsync()
+    /// <summary>The fourth node stays for one step, which is not measured, because more nodes cost more.</summary>
+    private async Task GrowAsync()
     {
-        if (home.Nodes.Count == Zones)
-        {
-            home.Add(Younger().Setup.Zone);
-            await home.UntilWholeAsync();
-            return;
-        }
+        await home.AddWhenReadyAsync(Younger().Setup.Zone);
+        await home.UntilWholeAsync();
+    }
 
+    private async Task DrainAsync()
+    {
         Member node = home.Nodes.GroupBy(static one => one.Setup.Zone).First(static zone => zone.Count() > 1).First();
         string id = await home.IdOfAsync(node);
         await home.Dyna.RunAsync("node", "drain", id);
@@ -68,7 +65,8 @@ internal sealed class NodeActions(Fleet home, Fleet other, Random random)
     {
         Member old = Younger();
         string id = await home.IdOfAsync(old);
-        await home.Dyna.RunAsync("node", "replace", id, await home.IdOfAsync(home.Add(old.Setup.Zone)));
+        Member added = await home.AddWhenReadyAsync(old.Setup.Zone);
+        await home.Dyna.RunAsync("node", "replace", id, await home.IdOfAsync(added));
         await RemoveAsync(old, id);
     }
 

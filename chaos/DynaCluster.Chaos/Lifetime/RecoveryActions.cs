@@ -4,12 +4,15 @@ using DynaCluster.Processes;
 namespace DynaCluster.Chaos.Lifetime;
 
 /// <summary>The manual's procedures that bring data back. Each result is compared with the record.</summary>
-internal sealed class RecoveryActions(AppAccess access, DataCheck check, Random random)
+internal sealed class RecoveryActions(AppAccess access, AppAccess other, DataCheck check, Random random)
 {
     private readonly List<long> _loadTimes = [];
 
     public Incident[] All =>
-        [new("restore backups", RestoreBackupsAsync), new("restore a point in time", RestoreTimeAsync)];
+    [
+        new("restore backups", RestoreBackupsAsync), new("restore a point in time", RestoreTimeAsync),
+        new("back up and restore", () => Task.WhenAll(BackUpAsync(Tables.Orders), BackUpAsync(Tables.Accounts))),
+    ];
 
     private Fleet Home => access.Fleet;
 
@@ -33,8 +36,40 @@ internal sealed class RecoveryActions(AppAccess access, DataCheck check, Random 
         await Home.Dyna.RunAloneAsync("backup", "restore", "--cluster", cluster, "--all", "--data", node.Setup.Data);
         foreach (string table in Tables.All)
         {
-            check.CheckRestored(table, await access.Caller.ScanAsync(table), Clock.NowMs);
+            await check.CheckRestoredAsync(access.Caller, table, table, Clock.NowMs);
         }
+    }
+
+    /// <summary>Restores the replica from the other region's archive, which must have all writes.</summary>
+    public Task RestoreAbroadAsync()
+        => RestoreAsync(other, Tables.Orders, Clock.NowMs, Tables.Orders, "--at", "latest");
+
+    public async Task RestoreIncrementalAsync()
+    {
+        string list = await Home.Dyna.RunAsync("backup", "list", Tables.Accounts);
+        string id = list.Split('\n').LastOrDefault(static row => row.Contains("incremental", StringComparison.Ordinal))
+            ?.Split(' ')[0] ?? throw new ViolationException($"No backup is incremental: {list}");
+        await RestoreAsync((await ListAsync(Tables.Accounts))
+            .Single(backup => ArnOf(backup).EndsWith(id, StringComparison.Ordinal)));
+    }
+
+    private static string ArnOf(JsonElement backup) => $"{backup.GetProperty("BackupArn")}";
+
+    private async Task<JsonElement[]> ListAsync(string table) =>
+    [
+        .. (await Home.Administrator.CallAsync("ListBackups", $$"""{"TableName":"{{table}}"}"""))
+            .GetProperty("BackupSummaries").EnumerateArray()
+            .Where(static backup => backup.GetProperty("BackupStatus").ValueEquals("AVAILABLE")),
+    ];
+
+    /// <summary>The scheduled backups are made between two loads. This one is made while the table changes.</summary>
+    private async Task BackUpAsync(string table)
+    {
+        await Home.Dyna.RunAsync("backup", "create", table, "--name", "busy");
+        JsonElement made = (await ListAsync(table))
+            .Single(static one => one.GetProperty("BackupName").ValueEquals("busy"));
+        await RestoreAsync(made);
+        await Home.Dyna.RunAsync("backup", "delete", ArnOf(made), "--yes");
     }
 
     /// <summary>Restores one of each table's scheduled backups.</summary>
@@ -44,18 +79,11 @@ internal sealed class RecoveryActions(AppAccess access, DataCheck check, Random 
     /// <param name="choice">From 0 for the oldest backup, to below 1.</param>
     private async Task RestoreBackupAsync(string table, double choice)
     {
-        JsonElement[] backups =
-        [
-            .. (await Home.Administrator.CallAsync("ListBackups", $$"""{"TableName":"{{table}}"}"""))
-                .GetProperty("BackupSummaries").EnumerateArray()
-                .Where(static backup => backup.GetProperty("BackupStatus").ValueEquals("AVAILABLE")),
-        ];
+        JsonElement[] backups = await ListAsync(table);
         ViolationException.ThrowIfAny(backups.Length >= Math.Min(Clock.Day / 2, LifetimeRun.RetentionDays)
             ? null
             : $"{table} has only {backups.Length} backups.");
-        JsonElement chosen = backups[(int)(choice * backups.Length)];
-        long timeMs = (long)(1000 * chosen.GetProperty("BackupCreationDateTime").GetDouble());
-        await RestoreAsync(table, timeMs, $"{chosen.GetProperty("BackupArn")}");
+        await RestoreAsync(backups[(int)(choice * backups.Length)]);
     }
 
     /// <summary>Restores all tables as of one time within the recovery period.</summary>
@@ -66,15 +94,19 @@ internal sealed class RecoveryActions(AppAccess access, DataCheck check, Random 
         _loadTimes.RemoveAll(time => time < earliestMs);
         long timeMs = _loadTimes[random.Next(_loadTimes.Count)];
         return Task.WhenAll(
-            Tables.All.Select(table => RestoreAsync(table, timeMs, table, "--at", Dyna.TextOf(timeMs))));
+            Tables.All.Select(table => RestoreAsync(access, table, timeMs, table, "--at", Dyna.TextOf(timeMs))));
     }
 
-    private async Task RestoreAsync(string table, long timeMs, params string[] source)
+    private Task RestoreAsync(JsonElement backup) => RestoreAsync(
+        access, $"{backup.GetProperty("TableName")}",
+        (long)(1000 * backup.GetProperty("BackupCreationDateTime").GetDouble()), ArnOf(backup));
+
+    private async Task RestoreAsync(AppAccess region, string table, long timeMs, params string[] source)
     {
-        string copy = $"{table}-restored";
-        await Home.Dyna.RunAsync(["backup", "restore", .. source, "--to", copy]);
-        check.CheckRestored(table, await access.Caller.ScanAsync(copy), timeMs);
-        await Home.Dyna.RunAsync("backup", "protect", copy, "--off", "--yes"); // else a backup would stay for 35 days
-        await Home.Administrator.CallAsync("DeleteTable", $$"""{"TableName":"{{copy}}"}""");
+        (Fleet fleet, string copy) = (region.Fleet, $"{table}-restored");
+        await fleet.Dyna.RunAsync(["backup", "restore", .. source, "--to", copy]);
+        await check.CheckRestoredAsync(region.Caller, table, copy, timeMs);
+        await fleet.Dyna.RunAsync("backup", "protect", copy, "--off", "--yes"); // else a backup would stay for 35 days
+        await fleet.Administrator.CallAsync("DeleteTable", $$"""{"TableName":"{{copy}}"}""");
     }
 }
