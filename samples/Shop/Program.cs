@@ -27,7 +27,7 @@ command.SetAction(async (parsed, token) =>
         {
             foreach (StreamRecord record in batch.Records.Where(static one => ShopTable.IsNewOrder(one)))
             {
-                packed++;
+                Interlocked.Increment(ref packed); // shards are read concurrently
                 AttributeMap order = record.NewImage;
                 Console.WriteLine($"  packed: {order["product"].S} for customer {order["customer"].N}");
             }
@@ -39,9 +39,9 @@ command.SetAction(async (parsed, token) =>
     Checkout checkout = new(client);
     string[] outcomes = await Task.WhenAll(Enumerable.Range(0, parsed.GetValue(orders)).Select(
         number => checkout.OrderAsync(number, token)));
-    while (packed < outcomes.Count(static outcome => outcome == Checkout.Done))
+    while (Volatile.Read(ref packed) < outcomes.Count(static outcome => outcome == Checkout.Done))
     {
-        await Task.Delay(100, token);
+        await await Task.WhenAny(packing, Task.Delay(100, token)); // throws if the consumer has failed
     }
 
     await closing.CancelAsync();
