@@ -47,15 +47,15 @@ internal sealed class CatalogWrite(CatalogRule rule, int bytes, ILogger events) 
         Decide(new CatalogAnswer(null, outcome.Value));
     }
 
-    public override void End(WriteOutcome fate)
+    public override void End(WriteOutcome outcome)
     {
-        if (fate == WriteOutcome.Applied && Decision?.Response is { } response)
+        if (outcome == WriteOutcome.Applied && Decision?.Response is { } response)
         {
             OnApplied?.Invoke(response);
         }
 
         OnApplied = null;
-        base.End(fate);
+        base.End(outcome);
     }
 
     protected override CatalogAnswer Failure(RequestError error) => new(error, null);

@@ -106,8 +106,8 @@ internal abstract class GroupWrite
     public abstract void Refuse(ApiError error);
 
     /// <summary>Completes the write. Only the first completion takes effect.</summary>
-    /// <param name="fate">If Applied, the caller gets the decided response; otherwise it gets an error.</param>
-    public abstract void End(WriteOutcome fate);
+    /// <param name="outcome">If Applied, the caller gets the decided response; otherwise it gets an error.</param>
+    public abstract void End(WriteOutcome outcome);
 
     /// <summary>Completes the write as not applied, because a queue is full at the moment.</summary>
     public abstract void EndBusy();
@@ -136,9 +136,9 @@ internal abstract class GroupWrite<TResponse> : GroupWrite
 
     public override void Refuse(ApiError error) => Decide(Failure(RequestErrors.Refused(error)));
 
-    public override void End(WriteOutcome fate)
+    public override void End(WriteOutcome outcome)
     {
-        switch (fate)
+        switch (outcome)
         {
             case WriteOutcome.Applied:
                 _completion.TrySetResult(
