@@ -15,6 +15,7 @@ internal sealed partial class AlertJudge : IAsyncDisposable
     private readonly Fleet[] _fleets;
     private readonly WatchedProcess _process;
     private readonly HttpClient _http;
+    private readonly Uri _readiness;
     private string _targets = "";
     private long _judged;
 
@@ -36,6 +37,7 @@ internal sealed partial class AlertJudge : IAsyncDisposable
         _process = new WatchedProcess(new ProcessStartInfo("prometheus", options), static _ => { });
         site.Folder.NoteProcess(_process.Id);
         _http = new HttpClient { BaseAddress = new Uri($"http://{address}/api/v1/") };
+        _readiness = new Uri($"http://{address}/-/ready");
     }
 
     [GeneratedRegex(@"\[\d+[smhd]\]")]
@@ -48,9 +50,9 @@ internal sealed partial class AlertJudge : IAsyncDisposable
         ListTargets();
         int nodes = _fleets.Sum(static fleet => fleet.Nodes.Count);
         long nowMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds(), begun = _site.Clock.GetTimestamp();
+        await _site.UntilReadyAsync(_readiness, () => $"Prometheus is not ready. Its output: {_process.Output}");
         await _site.UntilAsync(async () =>
-            !await IsReadyAsync()
-            || await QueryAsync($"count(timestamp(up) * 1000 > {nowMs}) == {nodes} and count(up) == {nodes}") is []
+            await QueryAsync($"count(timestamp(up) * 1000 > {nowMs}) == {nodes} and count(up) == {nodes}") is []
                 ? $"Prometheus does not scrape every node. Its output: {_process.Output}"
                 : null);
         await _site.UntilAsync(async () =>
@@ -84,19 +86,6 @@ internal sealed partial class AlertJudge : IAsyncDisposable
         {
             File.WriteAllText(_site.Folder.At("targets.new"), _targets = targets);
             File.Move(_site.Folder.At("targets.new"), _site.Folder.At("targets.json"), overwrite: true);
-        }
-    }
-
-    private async Task<bool> IsReadyAsync()
-    {
-        try
-        {
-            using HttpResponseMessage response = await _http.GetAsync("/-/ready", _site.Token);
-            return response.IsSuccessStatusCode;
-        }
-        catch (HttpRequestException)
-        {
-            return false; // it does not listen yet
         }
     }
 

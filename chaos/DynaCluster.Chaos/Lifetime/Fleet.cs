@@ -86,7 +86,7 @@ internal sealed class Fleet : IAsyncDisposable
     public async Task<Member> AddWhenReadyAsync(string zone)
     {
         Member node = StartNew(zone, []);
-        await Site.UntilAsync(async () => await node.IsReadyAsync() ? null : $"{node.Setup.Name} is not ready.");
+        await node.UntilReadyAsync();
         Nodes = Nodes.Add(node);
         return node;
     }

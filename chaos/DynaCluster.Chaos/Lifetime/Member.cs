@@ -38,20 +38,8 @@ internal sealed class Member(NodeSetup setup, Site site) : IAsyncDisposable
         }
     }
 
-    public async Task<bool> IsReadyAsync()
-    {
-        using HttpClient http = new();
-        try
-        {
-            using HttpResponseMessage response =
-                await http.GetAsync($"http://{setup.Host}:{setup.AdminPort}/readyz", site.Token);
-            return response.IsSuccessStatusCode;
-        }
-        catch (HttpRequestException)
-        {
-            return false; // it does not listen yet
-        }
-    }
+    public Task UntilReadyAsync() => site.UntilReadyAsync(
+        new Uri($"http://{setup.Host}:{setup.AdminPort}/readyz"), () => $"{setup.Name} is not ready.");
 
     /// <summary>How often the node has logged an event.</summary>
     public int CountOf(string logEvent)

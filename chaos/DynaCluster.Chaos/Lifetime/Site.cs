@@ -21,6 +21,24 @@ internal sealed record Site(RunFolder Folder, SteppedClock Clock, MemoryS3 S3, C
 
     public Task PauseAsync(double seconds) => Task.Delay(TimeSpan.FromSeconds(seconds), Clock, Token);
 
+    /// <summary>Waits until a request for the address succeeds.</summary>
+    public async Task UntilReadyAsync(Uri address, Func<string> describeProblem)
+    {
+        using HttpClient http = new();
+        await UntilAsync(async () =>
+        {
+            try
+            {
+                using HttpResponseMessage response = await http.GetAsync(address, Token);
+                return response.IsSuccessStatusCode ? null : describeProblem();
+            }
+            catch (HttpRequestException)
+            {
+                return describeProblem(); // it does not listen yet
+            }
+        });
+    }
+
     /// <param name="findProblem">Returns null when the wait is over.</param>
     /// <exception cref="ViolationException">The problem has lasted too long.</exception>
     public async Task UntilAsync(Func<Task<string?>> findProblem)
