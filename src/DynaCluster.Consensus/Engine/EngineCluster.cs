@@ -31,6 +31,9 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
     /// <summary>The last term in which a majority of the latest membership voted for this replica.</summary>
     public long WonTerm => Volatile.Read(ref _wonTerm);
 
+    /// <summary>True once the engine has begun to stop. Frames reach it until its successor has started.</summary>
+    public bool IsStopped => LifecycleToken.IsCancellationRequested;
+
     /// <summary>False if a state transition has failed halfway.</summary>
     public bool IsIntact
     {
@@ -203,9 +206,16 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
             (_normalElectionTimeout, EngineFields.ElectionTimeout(this)) = (EngineFields.ElectionTimeout(this), 1);
         }
 
-        if (await EnableStandbyModeAsync(LifecycleToken))
+        try
         {
-            await RevertToNormalModeAsync(LifecycleToken);
+            if (await EnableStandbyModeAsync(LifecycleToken))
+            {
+                await RevertToNormalModeAsync(LifecycleToken);
+            }
+        }
+        catch (Exception e) when (IsCausedByStop(e))
+        {
+            // The next engine starts as a follower, with its own timeout.
         }
     }
 
@@ -220,6 +230,9 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
             }
         }
     }
+
+    private bool IsCausedByStop(Exception fault)
+        => IsStopped && fault is OperationCanceledException or ObjectDisposedException;
 
     private VoteRound VoteRoundFor(FrameKind kind, long term, ulong member, bool isRequested)
     {
@@ -272,8 +285,7 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
                 await SyncMembersAsync(extraMember: 0, LifecycleToken);
             }
         }
-        catch (Exception e) when (LifecycleToken.IsCancellationRequested
-            && e is OperationCanceledException or ObjectDisposedException)
+        catch (Exception e) when (IsCausedByStop(e))
         {
         }
     }

@@ -275,6 +275,46 @@ public sealed class RaftClusterTests
         Assert.Equal((CallOutcome.Answered, needs), (reply.Outcome, bed.Group(2).NeedsSnapshot));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Hazard23_a_replica_accepts_no_transfer_while_its_engine_is_replaced(bool isReplaced)
+    {
+        await using RaftClusterBed bed = RaftClusterBed.Found(3);
+        bed.Clocks[2] = new FakeTimeProvider(); // so the next engine does not start
+        await bed.StartAsync(2);
+        RaftGroup group = bed.Group(2);
+        await (isReplaced ? group.Engine!.DisposeAsync() : default);
+
+        using PeerReply reply =
+            await AskAsync(bed, FrameKind.TimeoutNow, new TimeoutNow(group.Log.Term, group.Log.Last));
+
+        Assert.Equal(!isReplaced, TermAnswer.Decode(reply.Body.Span)?.IsYes);
+    }
+
+    /// <summary>Any other exception is logged as an error.</summary>
+    [Fact]
+    public async Task Hazard23_a_replaced_engine_cancels_what_still_reaches_it()
+    {
+        await using RaftClusterBed bed = RaftClusterBed.Found(3);
+        await bed.StartAsync(2);
+        EngineRun run = bed.Group(2).Engine!;
+        await run.DisposeAsync();
+        VoteRequest request = new(9, bed.Group(2).Log.Last, IsRequested: false);
+
+        await run.Cluster.ExpireTimeoutAsync();
+        foreach (ulong sender in (ulong[])[1, 99])
+        {
+            Func<ValueTask<TermAnswer>>[] calls =
+            [
+                () => run.Cluster.HearAsync(sender, 9, null), () => run.Cluster.VoteAsync(sender, request),
+                () => run.Cluster.HandlePreVoteAsync(sender, request),
+            ];
+            await Assert.AllAsync(calls, static async call => Assert.True(
+                await Record.ExceptionAsync(() => call().AsTask()) is null or OperationCanceledException));
+        }
+    }
+
     /// <summary>The group may notice and replace the engine before it has stopped.</summary>
     private static async Task EndEngineAsync(RaftGroup group)
     {
