@@ -72,7 +72,7 @@ public sealed partial class RaftGroup
     {
         if (TimeoutNow.Decode(frame.Body.Span) is { } request && _engine is { } engine)
         {
-            bool canLead = !engine.Cluster.IsStopped && engine.Rules.AcceptsTransfer(request.Term, request.Last);
+            bool canLead = !engine.IsRetired && engine.Rules.AcceptsTransfer(request.Term, request.Last);
             frame.Reply(new TermAnswer(canLead, Log.Term, Log.AppliedIndex));
             if (canLead)
             {

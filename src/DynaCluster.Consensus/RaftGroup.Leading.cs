@@ -57,6 +57,7 @@ public sealed partial class RaftGroup
             while (true)
             {
                 await LeadAsync(engine);
+                engine.Retire();
                 LoseLeadership(engine);
                 await engine.DisposeAsync();
                 await Task.Delay(_timing.Watch, _node.Time, _stopping.Token);
@@ -140,7 +141,7 @@ public sealed partial class RaftGroup
     {
         lock (_gate)
         {
-            if (_leadership is not null || lost.IsCancellationRequested || !ReferenceEquals(engine, _engine))
+            if (_leadership is not null || lost.IsCancellationRequested || engine.IsRetired)
             {
                 return;
             }

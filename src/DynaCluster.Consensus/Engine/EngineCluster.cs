@@ -31,9 +31,6 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
     /// <summary>The last term in which a majority of the latest membership voted for this replica.</summary>
     public long WonTerm => Volatile.Read(ref _wonTerm);
 
-    /// <summary>True once the engine has begun to stop. Frames reach it until its successor has started.</summary>
-    public bool IsStopped => LifecycleToken.IsCancellationRequested;
-
     /// <summary>False if a state transition has failed halfway.</summary>
     public bool IsIntact
     {
@@ -232,7 +229,7 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
     }
 
     private bool IsCausedByStop(Exception fault)
-        => IsStopped && fault is OperationCanceledException or ObjectDisposedException;
+        => LifecycleToken.IsCancellationRequested && fault is OperationCanceledException or ObjectDisposedException;
 
     private VoteRound VoteRoundFor(FrameKind kind, long term, ulong member, bool isRequested)
     {

@@ -56,7 +56,7 @@ internal sealed class EngineLog : WriteAheadLog, IPersistentState, IAuditTrail<I
 
     async ValueTask<long> IPersistentState.IncrementTermAsync(ClusterMemberId member, CancellationToken token)
     {
-        ObjectDisposedException.ThrowIf(_detached, this);
+        ThrowIfDetached();
         long term = await _log.IncrementTermAsync(ReplicaEndPoint.Replica(member));
         Standing();
         return term;
@@ -64,13 +64,13 @@ internal sealed class EngineLog : WriteAheadLog, IPersistentState, IAuditTrail<I
 
     ValueTask IPersistentState.UpdateTermAsync(long term, bool resetLastVote, CancellationToken token)
     {
-        ObjectDisposedException.ThrowIf(_detached, this);
+        ThrowIfDetached();
         return _log.UpdateTermAsync(term, resetLastVote);
     }
 
     ValueTask IPersistentState.UpdateVotedForAsync(ClusterMemberId member, CancellationToken token)
     {
-        ObjectDisposedException.ThrowIf(_detached, this);
+        ThrowIfDetached();
         return _log.VoteAsync(ReplicaEndPoint.Replica(member));
     }
 
@@ -85,7 +85,7 @@ internal sealed class EngineLog : WriteAheadLog, IPersistentState, IAuditTrail<I
 
     ValueTask<long> IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(TEntry entry, CancellationToken token)
     {
-        ObjectDisposedException.ThrowIf(_detached, this);
+        ThrowIfDetached();
         if (entry.IsConfiguration || !entry.TryGetMemory(out ReadOnlyMemory<byte> payload) || payload.Length > 0)
         {
             throw new NotSupportedException("The Raft engine may append only the empty first entry of a term.");
@@ -132,5 +132,13 @@ internal sealed class EngineLog : WriteAheadLog, IPersistentState, IAuditTrail<I
         }
 
         return new Options { Location = folder, ChunkSize = SmallestChunkBytes, ConcurrencyLevel = 1 };
+    }
+
+    private void ThrowIfDetached()
+    {
+        if (_detached)
+        {
+            throw new OperationCanceledException("The Raft engine has been replaced.");
+        }
     }
 }

@@ -16,7 +16,7 @@ internal sealed class EngineRun : IAsyncDisposable
     private readonly EngineParts _parts;
     private readonly List<Replicator> _replicators = [];
     private Task? _ending;
-    private bool _stopped;
+    private volatile bool _isRetired;
     private long _roundEndedAt;
 
     private EngineRun(EngineParts parts)
@@ -33,6 +33,9 @@ internal sealed class EngineRun : IAsyncDisposable
     public EngineCluster Cluster => _cluster;
 
     public ElectionRules Rules => _parts.Rules;
+
+    /// <summary>True once the engine is about to stop. Frames reach it until its successor has started.</summary>
+    public bool IsRetired => _isRetired;
 
     /// <summary>The last term that this engine won, or 0 if it has won none.</summary>
     public long LedTerm => Replicator?.Term ?? 0;
@@ -103,6 +106,9 @@ internal sealed class EngineRun : IAsyncDisposable
 
     /// <summary>Stops replication when the leadership ends, even if the term has not changed.</summary>
     public void StopReplication() => Replicator?.Stop();
+
+    /// <summary>Keeps the engine from leading again. Its stop may have to wait for the disk.</summary>
+    public void Retire() => _isRetired = true;
 
     /// <summary>Stops the engine. If it does not stop in time, it is detached from the log and abandoned.</summary>
     public ValueTask DisposeAsync()
@@ -183,7 +189,7 @@ internal sealed class EngineRun : IAsyncDisposable
         };
         lock (_gate)
         {
-            if (_stopped)
+            if (_isRetired)
             {
                 return;
             }
@@ -200,7 +206,7 @@ internal sealed class EngineRun : IAsyncDisposable
         Replicator[] replicators;
         lock (_gate)
         {
-            _stopped = true;
+            _isRetired = true;
             replicators = [.. _replicators];
         }
 

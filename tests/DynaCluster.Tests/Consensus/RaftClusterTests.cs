@@ -292,6 +292,37 @@ public sealed class RaftClusterTests
         Assert.Equal(!isReplaced, TermAnswer.Decode(reply.Body.Span)?.IsYes);
     }
 
+    /// <summary>The engine first waits for its replicator, which may be reading the disk.</summary>
+    [Fact]
+    public async Task Hazard23_an_engine_that_is_about_to_be_replaced_neither_resumes_nor_accepts_a_leadership()
+    {
+        await using RaftClusterBed bed = RaftClusterBed.Found(3);
+        bed.Barred.Add(1);
+        await bed.StartAsync(1);
+        await bed.StartAsync(2);
+        (RaftGroup group, Leadership leadership) = (bed.Group(2), (await bed.LeaderAsync()).Leadership);
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(Token);
+        Task transfer = group.TransferLeadershipAsync(3, ending.Token).AsTask();
+        TaskCompletionSource lost = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        using ManualResetEventSlim replaces = new();
+        await using CancellationTokenRegistration hold = leadership.Lost.Register(() =>
+        {
+            lost.SetResult();
+            replaces.Wait(bed.Token);
+        });
+
+        group.Engine!.StopReplication();
+        await lost.Task.WaitAsync(bed.Token);
+        await ending.CancelAsync();
+        await Record.ExceptionAsync(() => transfer);
+        bool leads = group.WaitForLeadershipAsync(ending.Token).AsTask().IsCompletedSuccessfully;
+        using PeerReply reply =
+            await AskAsync(bed, FrameKind.TimeoutNow, new TimeoutNow(group.Log.Term, group.Log.Last));
+        replaces.Set();
+
+        Assert.Equal((false, false), (leads, TermAnswer.Decode(reply.Body.Span)?.IsYes));
+    }
+
     /// <summary>Any other exception is logged as an error.</summary>
     [Fact]
     public async Task Hazard23_a_replaced_engine_cancels_what_still_reaches_it()
@@ -310,9 +341,13 @@ public sealed class RaftClusterTests
                 () => run.Cluster.HearAsync(sender, 9, null), () => run.Cluster.VoteAsync(sender, request),
                 () => run.Cluster.HandlePreVoteAsync(sender, request),
             ];
-            await Assert.AllAsync(calls, static async call => Assert.True(
-                await Record.ExceptionAsync(() => call().AsTask()) is null or OperationCanceledException));
+            await Assert.AllAsync(
+                calls, static call => Assert.ThrowsAnyAsync<OperationCanceledException>(() => call().AsTask()));
         }
+
+        // A vote that has waited for the disk may outlast the engine.
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(
+            () => run.Cluster.AuditTrail.UpdateVotedForAsync(default, Token).AsTask());
     }
 
     /// <summary>The group may notice and replace the engine before it has stopped.</summary>
