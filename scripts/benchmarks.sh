@@ -9,7 +9,7 @@ bench_usage() {
 usage: ./dev bench NAME [options]
 
   compare   One node compared with dynalite and with a bare web server (the default). Needs wrk and node.
-  cluster   Three nodes compared with a three-member etcd and dynalite. --parts groups redraws the chart in docs.
+  cluster   Three nodes compared with a three-member etcd and dynalite. --parts groups draws a chart in artifacts.
   production  Three nodes with signatures, TLS, encryption and PITR, compared with plain ones, another build and MongoDB.
             Needs wrk, and mongod or micromamba. For the targets, add --other "$(./dev build former --native 940faeec)".
   regression  Such nodes and plain ones, compared with a pinned earlier build. Needs wrk, and a native server to compare.
@@ -34,7 +34,7 @@ usage: ./dev bench NAME [options]
   disk      More data than memory: a slow disk, the p99 with 3 GB, and YCSB on 20 GB, with a plot in artifacts. Needs cc.
   large-node  Ten million items, the p99 during compactions, 100,000 table files, and 512 groups. Needs prlimit.
   split     How long 20 splits of 1 GiB pause the writes to the parent and to the child.
-  growth    Throughput and p99 while three nodes with one group become six with seven. Redraws its plot.
+  growth    Throughput and p99 while three nodes with one group become six with seven, with a plot in artifacts.
   checks    The p99 of puts and gets while a server verifies its checksums.
   catalog   The cost of creating a table with 10 and with 2,500 tables.
   aging     What deleted items, 2,500 idle tables and an archive of 30 days cost, compared with a new cluster. Needs cc.

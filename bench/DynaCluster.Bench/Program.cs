@@ -130,7 +130,7 @@ Command clusterBench = new("cluster-bench", "Compare a three-node cluster with a
     pairs, seconds, clusterParts,
 };
 clusterBench.SetAction(async (parsed, _) => Exit(parsed, await new ClusterComparison(
-    parsed.GetValue(pairs), parsed.GetValue(seconds), GraphFile(parsed, "throughput-by-groups.svg"))
+    parsed.GetValue(pairs), parsed.GetValue(seconds), Artifact("throughput-by-groups.svg"))
     .RunAsync(parsed.GetValue(clusterParts)!)));
 Option<int> expiring = new("--items")
 {
@@ -291,7 +291,7 @@ Option<int> around = new("--seconds") { Description = "Seconds before and after.
 Command growth = new("growth", "Plot throughput and p99 while three nodes become six.") { mebibytes, paced, around };
 growth.SetAction(async (parsed, _) => Exit(parsed, await new GrowthTrial(
     1024 * parsed.GetValue(mebibytes), parsed.GetValue(paced), parsed.GetValue(around))
-    .RunAsync(GraphFile(parsed, "growth.svg"))));
+    .RunAsync(Artifact("growth.svg"))));
 Command logNode = new("log-node", "Internal: run one node for log-bench.") { data, node, groups, tcp };
 logNode.SetAction((parsed, _) => new LogNode(
     parsed.GetValue(data)!, parsed.GetValue(node), parsed.GetValue(groups), parsed.GetValue(tcp)).RunAsync());
@@ -321,6 +321,9 @@ static Option<string[]> Several(string name, string description, params string[]
 
 int Exit(ParseResult parsed, bool met) => met || parsed.GetValue(unjudged) ? 0 : 1;
 
+static string Artifact(string name) => Path.Combine(ServerBinary.Root, "artifacts", name);
+
 // A run that only shows that it runs leaves the picture in docs alone.
-string GraphFile(ParseResult parsed, string name) => Path.Combine(
-    ServerBinary.Root, parsed.GetValue(unjudged) ? "artifacts" : "docs/reference", name);
+string GraphFile(ParseResult parsed, string name) => parsed.GetValue(unjudged)
+    ? Artifact(name)
+    : Path.Combine(ServerBinary.Root, "docs/reference", name);
