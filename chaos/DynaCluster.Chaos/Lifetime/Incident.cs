@@ -4,7 +4,7 @@ namespace DynaCluster.Chaos.Lifetime;
 /// <param name="RunAsync">Leaves the cluster whole, unless the incident has <see cref="HealAsync"/>.</param>
 internal sealed record Incident(string Name, Func<Task> RunAsync)
 {
-    /// <summary>It stops nodes to which the application is sending. Other incidents must fail no request.</summary>
+    /// <summary>It stops or disconnects nodes that serve the application. Other incidents fail no request.</summary>
     public bool FailsRequests { get; init; }
 
     /// <summary>If it is set, the incident lasts through the next step, and this ends it.</summary>

@@ -15,7 +15,10 @@ internal sealed class KeyActions(AppAccess home, AppAccess other)
     public Incident[] All =>
     [
         Renewal,
-        new("replace the CAs", () => ChangeCertificatesAsync("add-authority", "renew", "drop-authority")),
+        new("replace the CAs", () => ChangeCertificatesAsync("add-authority", "renew", "drop-authority"))
+        {
+            FailsRequests = true, // dropping a CA closes the connections that it has authenticated
+        },
         new("rotate the master key", RotateMasterKeyAsync) { IsEarly = true, FailsRequests = true },
         new("rotate the data keys", () => home.Fleet.Dyna.RunAsync("encryption", "rotate")),
         new("rotate the keyring and the access key", RotateAccessAsync),
