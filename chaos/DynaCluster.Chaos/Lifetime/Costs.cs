@@ -13,7 +13,7 @@ internal sealed class Costs(Site site, Fleet home, Fleet other) : IDisposable
 
     public IReadOnlyList<Gauge> Gauges { get; } =
     [
-        new("Memory of the oldest node, without its caches", "MB", Noise: 20),
+        new("Memory of the oldest node, without its caches and free heap", "MB", Noise: 20),
         new("Descriptors of the oldest node", "open", Noise: 20),
         new("Disk space of the fullest node", "MB", Noise: 20),
         new("Size of the archive", "MB", Noise: 5),
@@ -47,10 +47,10 @@ internal sealed class Costs(Site site, Fleet home, Fleet other) : IDisposable
     public async Task EndStepAsync(TimeSpan cpuPerRequest, double cpuRatio)
     {
         int oldest = home.Nodes[0].Process!.Id; // all nodes run when a step has settled
-        double cached = await ReadCachedBytesAsync(home.Nodes[0].Setup);
+        double spare = await ReadSpareBytesAsync(home.Nodes[0].Setup);
         double[] values =
         [
-            (ProcessMeter.PrivateBytes(oldest) - cached) / Megabyte, ProcessMeter.Descriptors(oldest),
+            (ProcessMeter.PrivateBytes(oldest) - spare) / Megabyte, ProcessMeter.Descriptors(oldest),
             Nodes.Max(static node => ProcessMeter.FolderBytes(node.Setup.Data)) / Megabyte,
             site.S3.Objects.Values.Sum(static content => (long)content.Length) / Megabyte,
             Volatile.Read(ref _archiveRequests) / site.Step.TotalDays, cpuPerRequest.TotalMicroseconds,
@@ -64,14 +64,18 @@ internal sealed class Costs(Site site, Fleet home, Fleet other) : IDisposable
 
     public void Dispose() => _http.Dispose();
 
-    /// <summary>The small load takes months to fill the caches. What exceeds their limit counts as growth.</summary>
-    private async Task<double> ReadCachedBytesAsync(NodeSetup node)
+    /// <summary>The small load takes months to fill the caches. What exceeds their limit counts as growth. The free
+    /// space that the garbage collector keeps rises and falls over weeks, while the live objects do not.</summary>
+    private async Task<double> ReadSpareBytesAsync(NodeSetup node)
     {
         string[] lines = (await _http.GetStringAsync($"http://{node.Host}:{node.AdminPort}/metrics", site.Token))
             .Split('\n');
         double Bytes(string name) => lines
-            .Where(line => line.StartsWith($"dynacluster_{name}_bytes", StringComparison.Ordinal))
+            .Where(line => line.StartsWith($"{name}_bytes", StringComparison.Ordinal))
             .Sum(static line => double.Parse(line.Split(' ')[1], CultureInfo.InvariantCulture));
-        return Math.Min(Bytes("cache_limit"), Bytes("cache_used") + Bytes("row_cache_size"));
+        double Heap(string name) => Bytes($"dotnet_gc_last_collection_{name}_size");
+        double cached = Bytes("dynacluster_cache_used") + Bytes("dynacluster_row_cache_size");
+        return Math.Min(Bytes("dynacluster_cache_limit"), cached)
+            + Heap("memory_committed") - Heap("heap") + Heap("heap_fragmentation");
     }
 }
