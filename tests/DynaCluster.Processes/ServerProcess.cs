@@ -1,4 +1,5 @@
 using System.Text.Json;
+using DynaCluster.Model.Flows;
 
 namespace DynaCluster.Processes;
 
@@ -41,9 +42,9 @@ public sealed class ServerProcess : IAsyncDisposable
         string[] ports = ["--port", "--grpc-port", "--node-port", "--admin-port"];
         string[] all = ["--data", data, .. ports.Except(own).SelectMany(p => new[] { p, "0" }), .. own];
         ServerProcess server = Launch(all, prefix, binary);
-        Task first = await Task.WhenAny(
-            server._listening.Task, server._process.Exited, Task.Delay(s_startDurationMax, TimeProvider.System));
-        if (first != server._listening.Task)
+        await Task.WhenAny(server._listening.Task, server._process.Exited)
+            .EndsWithinAsync(s_startDurationMax, TimeProvider.System);
+        if (!server._listening.Task.IsCompleted)
         {
             string output = server.Output;
             string phase =

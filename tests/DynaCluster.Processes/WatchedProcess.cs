@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using DynaCluster.Model.Flows;
 
 namespace DynaCluster.Processes;
 
@@ -65,7 +66,7 @@ public sealed class WatchedProcess : IAsyncDisposable
     /// <exception cref="TimeoutException">It still runs after the time.</exception>
     public async Task WaitForExitAsync(TimeSpan atMost)
     {
-        if (await Task.WhenAny(Exited, Task.Delay(atMost, TimeProvider.System)) != Exited)
+        if (!await Exited.EndsWithinAsync(atMost, TimeProvider.System))
         {
             throw new TimeoutException($"{_process.StartInfo.FileName} still runs after {atMost}:\n{Output}");
         }

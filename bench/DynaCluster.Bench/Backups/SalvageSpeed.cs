@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using DynaCluster.Model.Flows;
 using DynaCluster.Processes;
 
 namespace DynaCluster.Bench.Backups;
@@ -45,10 +46,11 @@ internal static class SalvageSpeed
         long peak = 0;
         try
         {
-            for (; !report.IsCompleted; await Task.WhenAny(report, Task.Delay(20)))
+            do
             {
                 peak = ProcessMeter.PeakResidentBytes(salvage.Id);
             }
+            while (!await report.EndsWithinAsync(TimeSpan.FromMilliseconds(20), TimeProvider.System));
         }
         catch (Exception e) when (e is IOException or InvalidOperationException)
         {

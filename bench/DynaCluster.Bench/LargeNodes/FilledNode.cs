@@ -2,6 +2,7 @@ using System.Diagnostics;
 using DynaCluster.Bench.Backups;
 using DynaCluster.Bench.Production;
 using DynaCluster.Cli.Bench;
+using DynaCluster.Model.Flows;
 using DynaCluster.Processes;
 
 namespace DynaCluster.Bench.LargeNodes;
@@ -108,7 +109,7 @@ internal sealed class FilledNode : IAsyncDisposable
         Console.WriteLine($"      writing {Table.Layout.Items} items");
         (long begun, double debt) = (Stopwatch.GetTimestamp(), 0);
         Task filling = Table.FillAsync(null, CancellationToken.None);
-        while (await Task.WhenAny(filling, Task.Delay(TimeSpan.FromSeconds(1))) != filling)
+        while (!await filling.EndsWithinAsync(TimeSpan.FromSeconds(1), TimeProvider.System))
         {
             _fillPressure = Math.Max(_fillPressure, await MetricAsync("dynacluster_compaction_pressure"));
             debt = Math.Max(debt, await MetricAsync(Debt));

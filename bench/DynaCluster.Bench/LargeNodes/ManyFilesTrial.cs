@@ -1,5 +1,6 @@
 using DynaCluster.Bench.Disk;
 using DynaCluster.Cli.Bench;
+using DynaCluster.Model.Flows;
 using DynaCluster.Node.Cluster;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Folders;
@@ -29,7 +30,7 @@ internal static class ManyFilesTrial
         {
             most = Math.Max(most, Directory.EnumerateFileSystemEntries($"/proc/{node.ProcessId}/fd").Count());
         }
-        while (await Task.WhenAny(loading, Task.Delay(TimeSpan.FromSeconds(1))) != loading);
+        while (!await loading.EndsWithinAsync(TimeSpan.FromSeconds(1), TimeProvider.System));
 
         StepResult run = await loading;
         double stored = await node.MetricAsync("dynacluster_store_table_files");

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using DynaCluster.Model.Flows;
 
 namespace DynaCluster.Cli.Bench;
 
@@ -46,7 +47,7 @@ internal static partial class LoadThreads
             threads.AddRange(Enumerable.Range(0, count).Select(number => Task.Factory.StartNew(
                 () => Run(number), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
             Task all = Task.WhenAll(threads);
-            while (await Task.WhenAny(all, Task.Delay(s_tick, time, CancellationToken.None)) != all)
+            while (!await all.EndsWithinAsync(s_tick, time))
             {
                 tick();
             }

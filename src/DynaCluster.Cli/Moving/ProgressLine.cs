@@ -1,4 +1,5 @@
 using DynaCluster.Cli.Views;
+using DynaCluster.Model.Flows;
 
 namespace DynaCluster.Cli.Moving;
 
@@ -43,7 +44,7 @@ internal sealed class ProgressLine(TextWriter errors, TimeProvider time) : IDisp
     public async Task<T> WaitAsync<T>(string activity, Task<T> call)
     {
         TimeSpan step = TimeSpan.FromSeconds(1);
-        for (double begun = Seconds; await Task.WhenAny(call, Task.Delay(step, time)) != call;)
+        for (double begun = Seconds; !await call.EndsWithinAsync(step, time);)
         {
             Show(() => $"{activity}, {Seconds - begun:F0} s so far");
         }

@@ -4,6 +4,7 @@ using DynaCluster.Client;
 using DynaCluster.Client.Errors;
 using DynaCluster.Client.Streams;
 using DynaCluster.Model;
+using DynaCluster.Model.Flows;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
 
@@ -142,7 +143,7 @@ internal sealed class TriggerRun(DynaClient client, TriggerSettings settings, Pr
     {
         while (!consuming.IsCompleted)
         {
-            await Task.WhenAny(consuming, Task.Delay(TimeSpan.FromSeconds(1), progress.Time, CancellationToken.None));
+            await consuming.EndsWithinAsync(TimeSpan.FromSeconds(1), progress.Time);
             progress.Show(() => _status.Line);
             if (WriteMetrics() is { } failure)
             {

@@ -28,6 +28,15 @@ public static class ContextTasks
         return Task.CompletedTask;
     }
 
+    /// <summary>Whether the task ends within the duration, with any outcome. No timer outlives the wait.</summary>
+    public static async Task<bool> EndsWithinAsync(this Task task, TimeSpan duration, TimeProvider time)
+    {
+        using CancellationTokenSource timer = new();
+        Task first = await Task.WhenAny(task, Task.Delay(duration, time, timer.Token));
+        timer.Cancel();
+        return first == task;
+    }
+
     private static async Task<T> AwaitAsync<T>(Task<T> task) => await task;
 
     private static async Task AwaitAsync(Task task) => await task;

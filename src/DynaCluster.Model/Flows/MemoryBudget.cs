@@ -122,7 +122,7 @@ public sealed class MemoryBudget(long bytesMax, TimeProvider time)
         while (moves && time.GetElapsedTime(begun) < MemoryLineDuration)
         {
             long seen = Volatile.Read(ref _returns);
-            await Task.WhenAny(served, Task.Delay(MemoryLineStall, time));
+            await served.EndsWithinAsync(MemoryLineStall, time);
             if (waiter.Task.IsCompleted)
             {
                 return true;

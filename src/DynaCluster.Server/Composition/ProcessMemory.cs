@@ -1,4 +1,5 @@
 using DynaCluster.Model;
+using DynaCluster.Model.Flows;
 
 namespace DynaCluster.Server.Composition;
 
@@ -56,7 +57,7 @@ internal static class ProcessMemory
     public static async Task ReleaseStartupGarbageAsync(Task stop)
     {
         long before = GC.GetTotalAllocatedBytes();
-        if (await Task.WhenAny(stop, Task.Delay(s_idleCheckDelay, TimeProvider.System)) != stop
+        if (!await stop.EndsWithinAsync(s_idleCheckDelay, TimeProvider.System)
             && GC.GetTotalAllocatedBytes() - before < IdleAllocationBytesMax)
         {
             GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);

@@ -115,7 +115,7 @@ public sealed class ServerHost(ServerOptions options, SettingsSource settings, P
         await Task.WhenAll(_dax?.LeaveAsync() ?? Task.CompletedTask, Task.Delay(delay, TimeProvider.System));
         Task stopping = DisposeAsync().AsTask();
         TimeSpan limit = (_restarts ? 5 : 1) * Limits.StopDuration; // no supervisor waits for the end of a restart
-        if (await Task.WhenAny(stopping, Task.Delay(limit, TimeProvider.System)) != stopping)
+        if (!await stopping.EndsWithinAsync(limit, TimeProvider.System))
         {
             _log.StopTimedOut(limit.TotalSeconds);
             return ExitCodes.StopTimedOut;

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using DynaCluster.Cluster.Tests.Fixtures;
+using DynaCluster.Model.Flows;
 using DynaCluster.Processes;
 
 namespace DynaCluster.Cluster.Tests.Hosts;
@@ -44,9 +45,8 @@ internal sealed class HostProcess : IAsyncDisposable
     /// <summary>Completes when clients can reach it.</summary>
     public async Task WaitUntilListeningAsync()
     {
-        Task first = await Task.WhenAny(
-            _listening.Task, _process.Exited, Task.Delay(Eventually.Patience, TimeProvider.System));
-        Assert.True(first == _listening.Task, $"The host does not listen:{Environment.NewLine}{Output}");
+        await Task.WhenAny(_listening.Task, _process.Exited).EndsWithinAsync(Eventually.Patience, TimeProvider.System);
+        Assert.True(_listening.Task.IsCompleted, $"The host does not listen:{Environment.NewLine}{Output}");
     }
 
     public Task WaitForExitAsync() => _process.WaitForExitAsync(Eventually.Patience);

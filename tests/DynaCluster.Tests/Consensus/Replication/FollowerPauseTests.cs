@@ -1,5 +1,6 @@
 using DynaCluster.Consensus.Frames;
 using DynaCluster.Consensus.Replication;
+using DynaCluster.Model.Flows;
 using DynaCluster.Simulation.Worlds;
 
 namespace DynaCluster.Tests.Consensus.Replication;
@@ -33,7 +34,7 @@ public sealed class FollowerPauseTests
             await pause.SendAsync(9, request, CancellationToken.None);
         }
 
-        world.Run(() => Task.WhenAny(SendTwiceAsync(), Task.Delay(TimeSpan.FromMinutes(1), world.Time))); // virtual
+        world.Run(() => SendTwiceAsync().EndsWithinAsync(TimeSpan.FromMinutes(1), world.Time)); // virtual
         Assert.Equal(!commits, isSent);
     }
 }

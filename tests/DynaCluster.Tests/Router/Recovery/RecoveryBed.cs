@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using DynaCluster.Model.Flows;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Tests.Router.Recovery;
@@ -65,7 +66,7 @@ internal sealed class RecoveryBed
     {
         for (int round = 0; round < 1000 && !call.IsCompleted; round++)
         {
-            await Task.WhenAny(call, Task.Delay(TimeSpan.FromMilliseconds(10), TimeProvider.System));
+            await call.EndsWithinAsync(TimeSpan.FromMilliseconds(10), TimeProvider.System);
             Host.Time.Advance(OpenJobs is [{ Phase: JobPhase.Running }] ? TimeSpan.FromSeconds(0.25) : default);
         }
 
