@@ -2,6 +2,7 @@ using Amazon.DynamoDBv2;
 using Amazon.DynamoDBv2.Model;
 using Amazon.Runtime;
 using DotNet.Testcontainers.Builders;
+using DotNet.Testcontainers.Configurations;
 using DotNet.Testcontainers.Containers;
 using DotNet.Testcontainers.Volumes;
 
@@ -59,7 +60,7 @@ public sealed class ImageTests
             .WithEnvironment("DYNA_INSECURE", "true")
             .WithCommand("--ephemeral", "--bind", "0.0.0.0", "--seed", "/seed")
             .WithResourceMapping(
-                "Resources: {songs: {Type: 'AWS::Serverless::SimpleTable'}}"u8.ToArray(), "/seed/a.yml")
+                "Resources: {songs: {Type: 'AWS::Serverless::SimpleTable'}}"u8.ToArray(), FilePath.Of("/seed/a.yml"))
             .WithPortBinding(Port, assignRandomHostPort: true)
             .WithWaitStrategy(
                 Wait.ForUnixContainer().UntilHttpRequestIsSucceeded(http => http.ForPort(Port).ForPath("/readyz")))

@@ -35,6 +35,7 @@ public sealed class CsvTests : IDisposable
             Assert.Equal(s_rows, _bed.Read([.. zstd.Wrap(file.AsSpan(0, 9)), .. zstd.Wrap(file.AsSpan(9))]));
             Assert.Contains("truncated", _bed.Refusal(GZip(file)[..^10]));
             Assert.Contains("truncated", _bed.Refusal(zstd.Wrap(file)[..^3].ToArray()));
+            Assert.Contains("damaged", _bed.Refusal([.. zstd.Wrap(file), 0, .. zstd.Wrap(file)[1..]]));
         }
     }
 
