@@ -2,7 +2,7 @@
 #   docker build -f deploy/Dockerfile -t dynacluster .
 #   docker run -p 127.0.0.1:8000:8000 -v dynacluster:/data dynacluster --bind 0.0.0.0 --insecure
 # With --target local, it builds the image for tests, which replaces DynamoDB Local's.
-FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
+FROM mcr.microsoft.com/dotnet/sdk:11.0 AS build
 # Native AOT needs a linker.
 RUN command -v gcc >/dev/null || { apt-get update && apt-get install -y --no-install-recommends gcc libc6-dev zlib1g-dev; }
 # Scheduled scaling actions need time zones, which the runtime image lacks.
@@ -23,7 +23,7 @@ RUN for project in Server Cli; do \
 
 # Health checks and launchers for DynamoDB Local need a shell, curl and a program named java. They also rely on that
 # image's user, its working directory, and on sh being bash.
-FROM mcr.microsoft.com/dotnet/runtime-deps:10.0-noble AS local
+FROM mcr.microsoft.com/dotnet/runtime-deps:11.0-resolute AS local
 RUN { command -v curl >/dev/null \
       || { apt-get update && apt-get install -y --no-install-recommends curl && rm -rf /var/lib/apt/lists/*; }; } \
     && ln -sf bash /bin/sh && ln -s /app/dynacluster /usr/local/bin/java \
@@ -40,7 +40,7 @@ ENTRYPOINT ["dynacluster"]
 CMD ["-inMemory", "-sharedDb"]
 
 # The production image has no shell and no package manager. It runs only the server and dyna.
-FROM mcr.microsoft.com/dotnet/runtime-deps:10.0-noble-chiseled
+FROM mcr.microsoft.com/dotnet/runtime-deps:11.0-resolute-chiseled
 COPY --from=build /image/app /app
 COPY --from=build /usr/share/zoneinfo /usr/share/zoneinfo
 COPY --from=build --chown=1654:1654 /image/data /data

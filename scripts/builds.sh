@@ -93,7 +93,7 @@ build_solution() {
 # Replaces this shell with a program of this build. Arguments: its project, its name, its options.
 start() {
   build_changed "$1"
-  exec "$1/bin/Release/net10.0/$2" "${@:3}"
+  exec "$1/bin/Release/net11.0/$2" "${@:3}"
 }
 
 # Installs a gcc that links programs for the processor $1 (x86_64 or aarch64) against glibc 2.34, whatever this system has.
@@ -167,11 +167,22 @@ build_release() {
   echo "artifacts/native has the programs of artifacts/release/$name"
 }
 
+# Compiles the project $1 of an earlier commit into the directory $2, to native code unless $3 is empty. The program
+# contains the version of .NET that the commit targets, which need not be installed.
+compile_former() {
+  local options=("$1" -c Release -v q -clp:ErrorsOnly --nologo -p:RunAnalyzers=false)
+  if [ -n "$3" ]; then
+    compile build "${options[@]}" && compile_native "$1" "$2"
+  else
+    compile publish "${options[@]}" --self-contained --use-current-runtime -o "$2"
+  fi
+}
+
 # Prints the path of an earlier commit's server, which is built once and kept. Arguments: [--native] [COMMIT].
 former_server() {
   local native=""
   if [ "${1:-}" = --native ]; then native=-native && shift; fi
-  local name=${1:-$oldest_upgradable} commit folder source built status=0
+  local name=${1:-$oldest_upgradable} commit folder source status=0
   if ! commit=$(git rev-parse --verify --quiet "$name^{commit}"); then
     echo "needs commit $name, which this clone does not have; in a shallow clone, run git fetch --unshallow" >&2
     return 75
@@ -181,11 +192,9 @@ former_server() {
     say "Building the server of $name" >&2
     mkdir -p artifacts/builds
     source=$(mktemp -d artifacts/builds/source-XXXXXX)
-    built=$source/src/DynaCluster.Server/bin/Release/net10.0$native
     git archive "$commit" | tar -x -C "$source" &&
-      compile build -c Release -v q -clp:ErrorsOnly --nologo -p:RunAnalyzers=false "$source/src/DynaCluster.Server" >&2 &&
-      { [ -z "$native" ] || compile_native "$source/src/DynaCluster.Server" "$built"; } &&
-      mv "$built" "$folder" || status=1
+      compile_former "$source/src/DynaCluster.Server" "$source/built" "$native" >&2 &&
+      mv "$source/built" "$folder" || status=1
     rm -rf "$source"
     [ "$status" -eq 0 ] || return "$status"
   fi

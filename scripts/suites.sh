@@ -103,7 +103,7 @@ run_tests() {
   build_changed "tests/$project" || return
   if [ -n "${DYNACLUSTER_REPORTS:-}" ]; then report=(-noColor -result-xml "$(mktemp -u "$DYNACLUSTER_REPORTS/XXXXXX.xml")"); fi
   say "tests/$project $*"
-  "tests/$project/bin/Release/net10.0/$project" "${report[@]}" "$@"
+  "tests/$project/bin/Release/net11.0/$project" "${report[@]}" "$@"
 }
 
 # Runs the cluster tests that the options select, explicit ones included, one at a time: these suites measure time or
@@ -119,8 +119,8 @@ simulated_tests() {
   esac
 }
 
-dyna_program=src/DynaCluster.Cli/bin/Release/net10.0/dyna
-server_program=${DYNACLUSTER_SERVER:-$PWD/src/DynaCluster.Server/bin/Release/net10.0/dynacluster}
+dyna_program=src/DynaCluster.Cli/bin/Release/net11.0/dyna
+server_program=${DYNACLUSTER_SERVER:-$PWD/src/DynaCluster.Server/bin/Release/net11.0/dynacluster}
 
 suite_unit() {
   if [ $# -gt 0 ] && [[ $1 != -* ]]; then set -- -class "$@"; fi
@@ -299,8 +299,8 @@ suite_samples() {
   done
   grpc=$(sed -n 's/.*gRPC on http:\/\/\([^,"]*\),.*/\1/p' "$folder/log" | head -n 1)
   if [ -n "$endpoint" ]; then
-    samples/PackageIndex/bin/Release/net10.0/PackageIndex --excerpt --endpoint "$endpoint" || status=$?
-    samples/Shop/bin/Release/net10.0/Shop --orders 50 --endpoint "$grpc" || status=$?
+    samples/PackageIndex/bin/Release/net11.0/PackageIndex --excerpt --endpoint "$endpoint" || status=$?
+    samples/Shop/bin/Release/net11.0/Shop --orders 50 --endpoint "$grpc" || status=$?
   else
     status=1
   fi
@@ -512,7 +512,7 @@ suite_disasters() {
 
 suite_failpoints() {
   compile build -v q -clp:ErrorsOnly --nologo -p:Mutations=true tests/DynaCluster.CrashHost
-  DYNA_CRASH_HOST=$PWD/artifacts/mutations/bin/DynaCluster.CrashHost/Release/net10.0/crash-host \
+  DYNA_CRASH_HOST=$PWD/artifacts/mutations/bin/DynaCluster.CrashHost/Release/net11.0/crash-host \
     run_tests DynaCluster.Cluster.Tests -explicit on -trait Suite=failpoints
 }
 

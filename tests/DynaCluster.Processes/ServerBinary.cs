@@ -18,7 +18,7 @@ public static class ServerBinary
     /// <summary>The same server as a build that can be told to break a rule (-p:Mutations=true), if it was
     /// built.</summary>
     public static string MutationsPath { get; } = System.IO.Path.Combine(
-        Root, "artifacts", "mutations", "bin", "DynaCluster.Server", "Release", "net10.0", "dynacluster");
+        Root, "artifacts", "mutations", "bin", "DynaCluster.Server", "Release", "net11.0", "dynacluster");
 
     /// <summary>How a process with the server in its command is started: without variables of the tests, since the
     /// server refuses those of DYNA_ that it does not know. DYNACLUSTER_MASTER_KEY encrypts every server.</summary>

@@ -138,7 +138,7 @@ test('the C# code compiles without warnings, and runs', async () => {
     .match(/"AWSSDK.DynamoDBv2" Version="(.+?)"/)
   mkdirSync(`${folder}/csharp`)
   saved('csharp/Snippets.csproj', `<Project Sdk="Microsoft.NET.Sdk"><PropertyGroup>
-    <OutputType>Exe</OutputType><TargetFramework>net10.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings>
+    <OutputType>Exe</OutputType><TargetFramework>net11.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings>
     <Nullable>enable</Nullable><TreatWarningsAsErrors>true</TreatWarningsAsErrors><NuGetAudit>false</NuGetAudit>
   </PropertyGroup>
   <ItemGroup><PackageReference Include="AWSSDK.DynamoDBv2" Version="${version}" /></ItemGroup></Project>`)

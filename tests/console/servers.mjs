@@ -8,7 +8,7 @@ import { createInterface } from 'node:readline'
 import { after } from 'node:test'
 import { promisify } from 'node:util'
 
-const built = (project, name) => resolve(`../../src/DynaCluster.${project}/bin/Release/net10.0/${name}`)
+const built = (project, name) => resolve(`../../src/DynaCluster.${project}/bin/Release/net11.0/${name}`)
 export const program = process.env.DYNACLUSTER_SERVER ?? built('Server', 'dynacluster')
 
 export const folder = mkdtempSync(`${tmpdir()}/console-`)

@@ -106,18 +106,18 @@ public sealed partial class ItemWriter
 
     private void Merge(ReadOnlySpan<int> starts, ReadOnlySpan<int> left, ReadOnlySpan<int> right, Span<int> target)
     {
-        foreach (ref int place in target)
+        for (int place = 0; place < target.Length; place++)
         {
             bool takeLeft = right.IsEmpty || (!left.IsEmpty
                 && CompareEntries(EntryAt(starts, left[0]), EntryAt(starts, right[0])) <= 0);
             if (takeLeft)
             {
-                place = left[0];
+                target[place] = left[0];
                 left = left[1..];
             }
             else
             {
-                place = right[0];
+                target[place] = right[0];
                 right = right[1..];
             }
         }

@@ -100,7 +100,7 @@ internal static unsafe class CodeKernels
         }
     }
 
-    private static void Check(ReadOnlySpan<ushort> rows, ReadOnlySpan<short> words, Span<int> products)
+    private static void Check(ReadOnlySpan<ushort> rows, ReadOnlySpan<short> words, ReadOnlySpan<int> products)
         => Invariant.That(
             words.Length % Block == 0 && rows.Length >= (long)words.Length / NibblesPerLane * products.Length);
 

@@ -15,7 +15,7 @@ process.env.AWS_EC2_METADATA_DISABLED = 'true'
 export const admin = { accessKeyId: 'DAXADMIN', secretAccessKey: 'only-for-these-tests' }
 const region = 'us-east-1'
 const secrets = process.env.DAX_SECRETS
-export const program = process.env.DYNACLUSTER_SERVER ?? '../../src/DynaCluster.Server/bin/Release/net10.0/dynacluster'
+export const program = process.env.DYNACLUSTER_SERVER ?? '../../src/DynaCluster.Server/bin/Release/net11.0/dynacluster'
 
 // The server rejects the DYNA_… variables of the other tests.
 export const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('DYNA_')))

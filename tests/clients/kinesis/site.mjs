@@ -12,7 +12,7 @@ import kinesalite from 'kinesalite'
 
 process.env.AWS_EC2_METADATA_DISABLED = 'true'
 const settings = { region: 'us-east-1', credentials: { accessKeyId: 'local', secretAccessKey: 'local' } }
-const program = process.env.DYNACLUSTER_SERVER ?? '../../src/DynaCluster.Server/bin/Release/net10.0/dynacluster'
+const program = process.env.DYNACLUSTER_SERVER ?? '../../src/DynaCluster.Server/bin/Release/net11.0/dynacluster'
 const env = {
   ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(DYNA|AWS)_/.test(name))),
   AWS_ACCESS_KEY_ID: 'local', AWS_SECRET_ACCESS_KEY: 'local', AWS_EC2_METADATA_DISABLED: 'true',

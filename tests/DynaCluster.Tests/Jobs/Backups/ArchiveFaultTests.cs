@@ -94,7 +94,7 @@ public sealed class ArchiveFaultTests
             string file = bed.FilesWith(backups[2].Directory).First(static name => name.Contains("-data-"));
             ArchiveDamage.Apply(bed.Archive.Files, file, "flipped");
             await bed.Service.BeginVerifyAsync(new() { Backup = backups[2].Id }, null, default);
-            await bed.Client.UntilAsync(static catalog => !catalog.Jobs.Any());
+            await bed.Client.UntilAsync(static catalog => catalog.Jobs.Count == 0);
             await bed.Client.AskAsync(Schedule(3_600_000, keep: 1));
             await bed.PassAsync(5);
             Assert.Equal(backups[1..], await ListAsync());

@@ -79,7 +79,7 @@ public sealed class ArchiveCostTests
         async Task<string> VerifyAsync(string table)
         {
             await bed.Service.BeginVerifyAsync(new() { LiveTable = table }, null, default);
-            await bed.Client.UntilAsync(static catalog => !catalog.Jobs.Any());
+            await bed.Client.UntilAsync(static catalog => catalog.Jobs.Count == 0);
             return bed.Catalog.Find(table)!.Definition.RecoveryWindow.Mismatch;
         }
 

@@ -127,7 +127,7 @@ public sealed class ClockFaultTests
             BackupSchedule schedule = new() { IntervalMs = TimeSpan.MillisecondsPerHour, Keep = 1 };
             await bed.Client.AskAsync(
                 new JobRequest { Schedule = new() { TableName = RecoveryBed.Name, Schedule = schedule } });
-            await bed.Client.UntilAsync(catalog => bed.Table.BackupSchedule?.LastAtMs > 0 && !catalog.Jobs.Any());
+            await bed.Client.UntilAsync(catalog => bed.Table.BackupSchedule?.LastAtMs > 0 && catalog.Jobs.Count == 0);
             await bed.RestartAsync();
             await bed.PassAsync(10);
             Job kept = Assert.Single(await bed.ListAsync(JobKind.Backup));

@@ -88,7 +88,7 @@ public sealed class ArchiveSweeperTests
     {
         await bed.FillAsync(value, count: 3);
         long nowMs = await NowAsync(bed);
-        await bed.Client.UntilAsync(catalog => bed.Table.RecoveryWindow.CopiedAtMs > nowMs && !catalog.Jobs.Any());
+        await bed.Client.UntilAsync(catalog => bed.Table.RecoveryWindow.CopiedAtMs > nowMs && catalog.Jobs.Count == 0);
     }
 
     /// <summary>Holds the retention time at a point where the period of one day starts at the given time.</summary>

@@ -10,7 +10,7 @@ public sealed class JobExpiryTests
         BackupSchedule schedule = new() { IntervalMs = TimeSpan.MillisecondsPerHour, Keep = 1 };
         await bed.Client.AskAsync(
             new JobRequest { Schedule = new() { TableName = RecoveryBed.Name, Schedule = schedule } });
-        await bed.Client.UntilAsync(catalog => bed.Table.BackupSchedule?.LastAtMs > 0 && !catalog.Jobs.Any());
+        await bed.Client.UntilAsync(catalog => bed.Table.BackupSchedule?.LastAtMs > 0 && catalog.Jobs.Count == 0);
         Job backup = (await bed.DeleteTableAsync()).Job;
 
         await bed.AgeAsync(TimeSpan.FromDays(100));
