@@ -213,6 +213,10 @@ public static class HttpHost
                     listen.Use(next => connection => connections.ServeAsync(connection, next));
                     addresses.Relayed?.Use(listen);
                     configure(listen);
+                    if (listen.Protocols == HttpProtocols.Http1)
+                    {
+                        kestrel.RequestHeaderEncodingSelector = static _ => HeaderEncoding.Instance;
+                    }
                 });
             }
         });

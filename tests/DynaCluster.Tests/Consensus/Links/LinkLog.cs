@@ -10,6 +10,9 @@ public sealed class LinkLog(ulong node) : ILogger, ILoggerFactory
     /// <summary>The events, and whether each came with an exception.</summary>
     public ConcurrentQueue<(string? Event, bool HasFault)> Events { get; } = new();
 
+    /// <summary>The messages that came with an exception. Some threads cannot write to the test's output.</summary>
+    public ConcurrentQueue<string> Faults { get; } = new();
+
     public int Violations => Events.Count(static one => one.Event == StepInvariants.EventName);
 
     public IDisposable? BeginScope<TState>(TState state)
@@ -23,6 +26,11 @@ public sealed class LinkLog(ulong node) : ILogger, ILoggerFactory
         Func<TState, Exception?, string> formatter)
     {
         Events.Enqueue((eventId.Name, exception is not null));
+        if (exception is not null)
+        {
+            Faults.Enqueue($"{formatter(state, exception)} {exception}");
+        }
+
         TestContext.Current.TestOutputHelper?.WriteLine(
             $"node {node} {logLevel}: {formatter(state, exception)} {exception}");
     }

@@ -37,7 +37,7 @@ public sealed class SocketLoopTests : IAsyncDisposable
         await HttpHost.StopAsync(_listener);
         _certificate.Dispose();
         _late.Dispose();
-        Assert.DoesNotContain(_log.Events, one => one.HasFault);
+        Assert.True(_log.Faults.IsEmpty, string.Join('\n', _log.Faults));
     }
 
     [Theory]

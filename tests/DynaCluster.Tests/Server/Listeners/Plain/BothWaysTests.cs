@@ -72,6 +72,18 @@ public sealed class BothWaysTests : IDisposable
         Assert.Equal(isDirect ? 0 : 4, bed.KestrelRequests);
     }
 
+    [Theory]
+    [InlineData("\u00c3\u00a9", "200 OK")]
+    [InlineData("\u00c3", "400 Bad Request")]
+    [InlineData("a\0b", "400 Bad Request")]
+    public async Task A_header_value_must_be_UTF8_without_a_null_character(string bytes, string status)
+    {
+        DynamoEndpoint endpoint = new(_gate.Router.Context);
+        await using ListenerBed bed = await ListenerBed.StartAsync(endpoint, new(endpoint, [], false, () => false));
+        string request = ListenerBed.Request(headers: $"User-Agent: {bytes}\r\n");
+        Assert.StartsWith($"HTTP/1.1 {status}", await bed.ExchangeAsync([request]));
+    }
+
     [Fact]
     public async Task Both_ways_write_the_same_audit_lines()
     {

@@ -129,7 +129,7 @@ internal sealed partial class ListenerBed : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await HttpHost.StopAsync(Listener);
-        Assert.DoesNotContain(_log.Events, one => one.HasFault);
+        Assert.True(_log.Faults.IsEmpty, string.Join('\n', _log.Faults));
     }
 
     private static async Task<Stream> SecureAsync(Socket socket, bool tls)
