@@ -38,7 +38,7 @@ internal sealed class LatencyDistribution
     /// <summary>The milliseconds that this share of the durations does not exceed; 0 if there are none.</summary>
     public double At(double share)
     {
-        long rest = (long)Math.Ceiling((decimal)share * Count);
+        long rest = (long)Math.Ceiling(decimal.Round((decimal)share, 15) * Count); // 0.001 is a little more
         for (int bucket = 0; bucket < _counts.Length; bucket++)
         {
             if ((rest -= _counts[bucket]) <= 0)

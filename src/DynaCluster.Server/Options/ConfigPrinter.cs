@@ -51,11 +51,11 @@ public static class ConfigPrinter
         writer.WriteNumber(
             OptionTable.Groups.Name, options.Groups ?? groupsOfFolder ?? ServerOptions.GroupsDefault);
         WriteResources(writer, options);
-        writer.WriteNumber(OptionTable.TtlSweepInterval.Name, (decimal)options.Ttl.SweepInterval.TotalSeconds);
-        writer.WriteNumber(OptionTable.TtlChangeInterval.Name, (decimal)options.Ttl.ChangeInterval.TotalSeconds);
-        writer.WriteNumber(OptionTable.ClockOffsetMax.Name, (decimal)options.ClockOffsetMax.TotalSeconds);
+        writer.WriteNumber(OptionTable.TtlSweepInterval.Name, Seconds(options.Ttl.SweepInterval));
+        writer.WriteNumber(OptionTable.TtlChangeInterval.Name, Seconds(options.Ttl.ChangeInterval));
+        writer.WriteNumber(OptionTable.ClockOffsetMax.Name, Seconds(options.ClockOffsetMax));
         WriteElasticity(writer, options.Elasticity);
-        writer.WriteNumber(OptionTable.CheckInterval.Name, (decimal)options.CheckInterval.TotalSeconds);
+        writer.WriteNumber(OptionTable.CheckInterval.Name, Seconds(options.CheckInterval));
         writer.WriteNumber(OptionTable.RegionBacklog.Name, options.RegionBacklogBytes);
         writer.WriteBoolean(OptionTable.RouteByRegion.Name, options.RoutesByRegion);
         writer.WriteBoolean(OptionTable.StrictValidation.Name, options.HasStrictValidation);
@@ -101,7 +101,7 @@ public static class ConfigPrinter
 
         writer.WriteBoolean(OptionTable.ProtectNewTables.Name, options.ProtectsNewTables);
         writer.WriteBoolean(OptionTable.IncrementalBackups.Name, options.HasIncrementalBackups);
-        writer.WriteNumber(OptionTable.StopDelay.Name, (decimal)options.StopDelay.TotalSeconds);
+        writer.WriteNumber(OptionTable.StopDelay.Name, Seconds(options.StopDelay));
     }
 
     private static void WriteResources(Utf8JsonWriter writer, ServerOptions options)
@@ -127,7 +127,7 @@ public static class ConfigPrinter
         }
 
         writer.WriteString(OptionTable.RowCache.Name, options.CachesRows ? "on" : "off");
-        writer.WriteNumber(OptionTable.SlowRequestTime.Name, (decimal)options.SlowRequestTime.TotalSeconds);
+        writer.WriteNumber(OptionTable.SlowRequestTime.Name, Seconds(options.SlowRequestTime));
         writer.WriteString(OptionTable.Patterns.Name, options.CountsPatterns ? "on" : "off");
     }
 
@@ -167,7 +167,7 @@ public static class ConfigPrinter
 
         writer.WriteBoolean(OptionTable.ClearNodePort.Name, security.ClearNodePort);
         writer.WriteBoolean(OptionTable.AllowPlainArchive.Name, security.AllowsPlainArchive);
-        writer.WriteNumber(OptionTable.JournalInterval.Name, (decimal)backups.JournalInterval.TotalSeconds);
+        writer.WriteNumber(OptionTable.JournalInterval.Name, Seconds(backups.JournalInterval));
     }
 
     private static void WriteCacheAndDax(Utf8JsonWriter writer, ServerOptions options)
@@ -209,11 +209,14 @@ public static class ConfigPrinter
         if (settings.Split == SplitMode.On)
         {
             writer.WriteNumber(OptionTable.SplitBusy.Name, settings.SplitBusyPercent);
-            writer.WriteNumber(OptionTable.SplitAfter.Name, (decimal)settings.SplitAfter.TotalSeconds);
+            writer.WriteNumber(OptionTable.SplitAfter.Name, Seconds(settings.SplitAfter));
         }
 
-        writer.WriteNumber(OptionTable.ReplaceAfter.Name, (decimal)settings.ReplaceAfter.TotalSeconds);
+        writer.WriteNumber(OptionTable.ReplaceAfter.Name, Seconds(settings.ReplaceAfter));
     }
+
+    /// <summary>From ticks, because a double such as 0.1 converts to a decimal of 28 digits.</summary>
+    private static decimal Seconds(TimeSpan duration) => (decimal)duration.Ticks / TimeSpan.TicksPerSecond;
 
     private static void WriteSeeds(Utf8JsonWriter writer, ServerOptions options)
     {

@@ -176,6 +176,13 @@ public sealed class SettingsFileTests : IDisposable
         Assert.Equal(options with { Join = [], Origins = [] }, again with { Join = [], Origins = [] });
     }
 
+    [Theory]
+    [InlineData("0.1")]
+    [InlineData("0.3")]
+    [InlineData("2")]
+    public void A_duration_is_printed_as_it_was_given(string seconds)
+        => Assert.Contains($"\"stop-delay\": {seconds},", Print(Read($$"""{ "stop-delay": {{seconds}} }""")));
+
     private static string Print(ServerOptions options) => ConfigPrinter.Print(options, groupsOfFolder: null);
 
     private ServerOptions Read(string text) => Read(Encoding.UTF8.GetBytes(text));
