@@ -38,7 +38,8 @@ internal sealed class LatencyDistribution
     /// <summary>The milliseconds that this share of the durations does not exceed; 0 if there are none.</summary>
     public double At(double share)
     {
-        long rest = (long)Math.Ceiling(decimal.Round((decimal)share, 15) * Count); // 0.001 is a little more
+        // Without rounding, the error in a double such as 0.001 would select the next rank.
+        long rest = (long)Math.Ceiling(decimal.Round((decimal)share, 15) * Count);
         for (int bucket = 0; bucket < _counts.Length; bucket++)
         {
             if ((rest -= _counts[bucket]) <= 0)

@@ -56,7 +56,7 @@ public sealed class VectorRows(SimulatedCluster cluster, Sites sites, RunReport 
         await rows.SettleAsync(() => Task.FromResult(new DerivedState(cluster).Compare(table.Schema)));
 
         // A replica that restarts serves its last flush for a moment, so the rows must be in every one.
-        await Task.Delay(2 * cluster.Forms.Flushing.AgeMax, cluster.World.Time); // until all have flushed
+        await Task.Delay(2 * cluster.Forms.Flushing.AgeMax, cluster.World.Time); // virtual: lets all nodes flush
         return rows;
     }
 
