@@ -54,14 +54,27 @@ public sealed class ConfirmTests
         Assert.Equal((CallOutcome.Answered, RefusalReason.None), confirmed);
     }
 
-    /// <summary>They gather while the connection is being made, and while others are on their way.</summary>
+    /// <summary>They gather while an earlier one waits for its response.</summary>
     [Fact]
     public async Task Hazard14_The_questions_of_many_groups_travel_together()
     {
-        await using LinkPair pair = await LinkPair.OpenAsync();
-        await Task.WhenAll(Enumerable.Range(1, 100).Select(group => pair.ConfirmAsync(5, (uint)group)));
-        await pair.ConfirmAsync(5); // a batch is counted after its responses are sent, but before the next is read
-        Assert.InRange(pair.FarNode.Links.Counters.FramesReceived, 1, 11); // how many depends on who is faster
+        TaskCompletionSource arrived = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        using ManualResetEventSlim allAsked = new();
+        CancellationToken token = TestContext.Current.CancellationToken;
+        await using LinkPair pair = await LinkPair.OpenAsync(new ScriptedReceiver
+        {
+            BeforeConfirming = () =>
+            {
+                arrived.TrySetResult();
+                allAsked.Wait(token);
+            },
+        });
+        Task first = pair.ConfirmAsync(5);
+        await Phase.InAsync("arrival of the first question", arrived.Task);
+        Task others = Task.WhenAll(Enumerable.Range(1, 100).Select(group => pair.ConfirmAsync(5, (uint)group)));
+        allAsked.Set();
+        await Task.WhenAll(first, others);
+        Assert.Equal(2, pair.NearNode.Links.Counters.FramesSent);
     }
 
     [Fact]

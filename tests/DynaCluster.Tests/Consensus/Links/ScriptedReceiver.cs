@@ -7,6 +7,8 @@ public sealed class ScriptedReceiver(Func<InboundFrame, ValueTask>? handle = nul
 {
     public long Term { get; set; }
 
+    public Action? BeforeConfirming { get; init; }
+
     public static ValueTask Echo(InboundFrame frame)
     {
         frame.Reply(new EncodedBody(frame.Body));
@@ -15,5 +17,9 @@ public sealed class ScriptedReceiver(Func<InboundFrame, ValueTask>? handle = nul
 
     public override ValueTask HandleAsync(InboundFrame frame) => (handle ?? Echo)(frame);
 
-    public override bool Confirms(ulong sender, long term) => Term <= term;
+    public override bool Confirms(ulong sender, long term)
+    {
+        BeforeConfirming?.Invoke();
+        return Term <= term;
+    }
 }
