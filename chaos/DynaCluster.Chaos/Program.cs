@@ -12,11 +12,14 @@ Option<double> minutes = new("--minutes")
 Option<int> days = new("--days")
 {
     Description = "Instead of --minutes, simulate so many days of two regions with all features, by stepping their "
-        + "clocks. Only --seed, --former, --keep and --report apply to such a run.",
+        + $"clocks: {ArgumentChecks.DaysMin} to {ArgumentChecks.DaysMax}. Only --seed, --former, --keep and --report "
+        + "apply to such a run.",
+    CustomParser = ArgumentChecks.ParseDays,
 };
 Option<string> former = new("--former")
 {
-    Description = "With --days, the server with which the nodes begin, and from which the run upgrades them.",
+    Description = "With --days, the server with which the nodes begin, and from which the run upgrades them. "
+        + "By default, ./dev chaos builds that of an earlier commit.",
 };
 Option<int> seed = new("--seed") { Description = "Random seed of the fault schedule.", DefaultValueFactory = _ => 1 };
 Option<string> nemeses = new("--nemeses")
@@ -95,22 +98,12 @@ RootCommand root = new("Injects faults into a cluster of real processes and chec
     minutes, seed, nemeses, regions, zones, clockOffset, cache, keep, withoutSync, withoutReadBarrier, report,
     secure, pitr, transactions, strong, roundTrip, consistentIndexes, withoutIndexWait, days, former,
 };
-root.Validators.Add(parsed =>
-{
-    Option[] given = [.. root.Options.Where(option => parsed.GetResult(option) is { Implicit: false })];
-    if (!given.Contains(days) ? given.Contains(former) : given.Except([days, seed, former, keep, report]).Any())
-    {
-        parsed.AddError("--former needs --days, and --days allows only --seed, --former, --keep and --report.");
-    }
-    else if (given.Contains(days) && parsed.GetValue(days) is < 2 or > 3000)
-    {
-        parsed.AddError("--days must be from 2 to 3000.");
-    }
-});
+root.Validators.Add(parsed => ArgumentChecks.CheckCombination(parsed, days, former, [seed, keep, report]));
 async Task<int> LiveAsync(ParseResult parsed, CancellationToken token)
 {
+    string? server = parsed.GetValue(former) is { } named ? await ArgumentChecks.CheckFormerAsync(named) : null;
     LifetimeFindings findings = await LifetimeRun.RunAsync(
-        parsed.GetValue(days), parsed.GetValue(seed), parsed.GetValue(former), parsed.GetValue(keep), token);
+        parsed.GetValue(days), parsed.GetValue(seed), server, parsed.GetValue(keep), token);
     await File.WriteAllTextAsync(parsed.GetRequiredValue(report), LifetimeReport.PageOf(findings), token);
     Console.WriteLine($"{LifetimeReport.TextOf(findings)}\nreport: {parsed.GetValue(report)}");
     return findings.Violations.Count == 0 ? 0 : 1;
@@ -139,6 +132,7 @@ root.SetAction(async (parsed, token) =>
     };
     try
     {
+        ArgumentChecks.CheckReport(options.Report);
         if (parsed.GetValue(days) > 0)
         {
             return await LiveAsync(parsed, token);
@@ -158,7 +152,7 @@ root.SetAction(async (parsed, token) =>
         Console.WriteLine($"report: {options.Report}");
         return findings.IsClean ? 0 : 1;
     }
-    catch (OperationCanceledException) when (token.IsCancellationRequested)
+    catch (Exception) when (token.IsCancellationRequested) // Ctrl+C also reaches the nodes, so anything may fail
     {
         Console.WriteLine("The run was interrupted, so there is no verdict.");
         return 130;

@@ -156,8 +156,7 @@ internal sealed class Fleet : IAsyncDisposable
         {
             if (Running.FirstOrDefault(static node => node.Process?.HasExited == true) is { } ended)
             {
-                throw new ViolationException(
-                    $"{ended.Setup.Name} has exited: {File.ReadLines(ended.Setup.Log).Last()}");
+                throw new ViolationException(ended.DescribeExit());
             }
 
             status = await AskAsync<ClusterStatusResponse>("ClusterStatus") ?? new() { Summary = "It is rejected." };

@@ -37,6 +37,7 @@ internal sealed record Gauge(string Name, string Unit, double Noise)
         && second > GrowthPerThirdMax * first && third > GrowthPerThirdMax * second && third > GrowthMax * first
         && third - first > Noise;
 
-    public string Summary => $"{Name} ({Unit}): " + (Thirds is [] ? "the run is too short to judge growth"
+    public string Summary => $"{Name} ({Unit}): " + (Thirds is []
+        ? $"growth is not judged, because that needs {FirstDay + (3 * ThirdDaysMin)} days"
         : $"{string.Join(", ", Thirds.Select(static one => $"{one:0.#}"))} in the thirds after day {FirstDay}");
 }

@@ -73,6 +73,9 @@ internal sealed class LifetimeRun : IAsyncDisposable
         };
         await using LifetimeRun run = new(site, days, seed, former ?? ServerBinary.Path);
         Console.WriteLine($"{days} days with the seed {seed} in {folder.Path}");
+        Console.WriteLine($"The nodes begin with {former ?? ServerBinary.Path}, and upgrade to {ServerBinary.Path}.");
+        Console.WriteLine("Waits are normal while nodes start or recover. Each step prints these costs:");
+        Console.WriteLine(string.Concat(run._costs.Gauges.Select(static one => $"  {one.Name} ({one.Unit})\n")));
         try
         {
             await run.LiveAsync();
@@ -218,8 +221,8 @@ internal sealed class LifetimeRun : IAsyncDisposable
         _findings.Violations.AddRange(LogCheck.FindViolations(_site.Folder).Union(LogCheck.FindErrors(_site.Folder)));
         _findings.Violations.AddRange(
             from gauge in _costs.Gauges where gauge.KeepsGrowing select $"This keeps growing. {gauge.Summary}");
-        _findings.Checked = $"{_findings.Incidents.Count} faults and actions, {_check.Restores} restored tables and "
-            + $"{_check.StreamRecords:N0} stream records";
+        _findings.Checked = $"{_site.Clock.Day:0.#} days, {_findings.Incidents.Count} faults and actions, "
+            + $"{_check.Restores} restored tables and {_check.StreamRecords:N0} stream records";
         return _findings;
     }
 }

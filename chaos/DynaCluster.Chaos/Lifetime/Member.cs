@@ -26,8 +26,7 @@ internal sealed class Member(NodeSetup setup, Site site) : IAsyncDisposable
             Process = null;
             using (process)
             {
-                ViolationException.ThrowIfAny(
-                    process.HasExited ? $"{setup.Name} has exited: {File.ReadLines(setup.Log).Last()}" : null);
+                ViolationException.ThrowIfAny(process.HasExited ? DescribeExit() : null);
                 process.Send(signal);
                 ViolationException.ThrowIfAny(
                     !await process.WaitForExitAsync(s_stopPatience) ? $"{setup.Name} ignores the signal {signal}."
@@ -37,6 +36,9 @@ internal sealed class Member(NodeSetup setup, Site site) : IAsyncDisposable
             }
         }
     }
+
+    public string DescribeExit()
+        => $"{setup.Name} has exited: {File.ReadLines(setup.Log).LastOrDefault("Its log is empty.")}";
 
     public Task UntilReadyAsync() => site.UntilReadyAsync(
         new Uri($"http://{setup.Host}:{setup.AdminPort}/readyz"), () => $"{setup.Name} is not ready.");

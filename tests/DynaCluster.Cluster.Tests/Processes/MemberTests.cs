@@ -11,6 +11,7 @@ public sealed class MemberTests
 {
     [Theory(Explicit = true)]
     [InlineData("echo started; exit 0", true, "n1 has exited: started")]
+    [InlineData("exit 0", true, "n1 has exited: Its log is empty.")]
     [InlineData("trap 'exit 3' TERM; echo started; for i in $(seq 600); do sleep 0.1; done", false, "exit code 3")]
     public async Task A_node_that_exits_unasked_or_stops_with_an_error_is_a_violation(
         string script, bool exitsUnasked, string expected)
@@ -21,8 +22,9 @@ public sealed class MemberTests
         await using Member node = new(site.NewNode(), site);
         node.Start("/bin/sh", ["-c", script]);
         await Eventually.IsSoAsync("the script has started", () => Task.FromResult(
-            File.Exists(node.Setup.Log) && File.ReadLines(node.Setup.Log).Any()
-            && node.Process?.HasExited == exitsUnasked));
+            exitsUnasked
+                ? node.Process?.HasExited == true
+                : File.Exists(node.Setup.Log) && File.ReadLines(node.Setup.Log).Any()));
 
         ViolationException violation =
             await Assert.ThrowsAsync<ViolationException>(() => node.StopAsync(Signals.Terminate));
