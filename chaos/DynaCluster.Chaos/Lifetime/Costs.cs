@@ -14,6 +14,7 @@ internal sealed class Costs(Site site, Fleet home, Fleet other) : IDisposable
     public IReadOnlyList<Gauge> Gauges { get; } =
     [
         new("Memory of the oldest node, without its caches and free heap", "MB", Noise: 20),
+        new("Free heap of the oldest node", "MB", Noise: 100), // it rises and falls by 50 MB over weeks
         new("Descriptors of the oldest node", "open", Noise: 20),
         new("Disk space of the fullest node", "MB", Noise: 20),
         new("Size of the archive", "MB", Noise: 5),
@@ -26,6 +27,29 @@ internal sealed class Costs(Site site, Fleet home, Fleet other) : IDisposable
 
     private TimeSpan NodesCpu => Nodes.Select(static node => node.Process).OfType<NodeProcess>()
         .Aggregate(TimeSpan.Zero, static (sum, process) => sum + ProcessMeter.Cpu(process.Id));
+
+    /// <summary>The small load takes months to fill the caches. What exceeds their limit counts as growth.</summary>
+    /// <param name="metrics">A node's metrics in Prometheus's text format.</param>
+    /// <exception cref="InvalidOperationException">The heap's metrics are incomplete, which would hide a leak.
+    /// </exception>
+    public static (double Cached, double FreeHeap) SpareBytesOf(string metrics)
+    {
+        double[] Series(string name) =>
+        [
+            .. metrics.Split('\n').Where(line => line.StartsWith($"{name}_bytes", StringComparison.Ordinal))
+                .Select(static line => double.Parse(line.Split(' ')[1], CultureInfo.InvariantCulture)),
+        ];
+        double[] Heap(string name) => Series($"dotnet_gc_last_collection_{name}_size");
+        (double[] committed, double[] used) = (Heap("memory_committed"), Heap("heap"));
+        if (committed is not [] && used is []) // both are absent until the first collection
+        {
+            throw new InvalidOperationException("The node does not report the size of its heap. Update Costs.");
+        }
+
+        double cached = Series("dynacluster_cache_used").Sum() + Series("dynacluster_row_cache_size").Sum();
+        return (Math.Min(Series("dynacluster_cache_limit").Sum(), cached),
+            committed.Sum() - used.Sum() + Heap("heap_fragmentation").Sum());
+    }
 
     /// <summary>This process does about the same work for each request at every age, so its time shows whether the
     /// machine has become slower.</summary>
@@ -47,10 +71,12 @@ internal sealed class Costs(Site site, Fleet home, Fleet other) : IDisposable
     public async Task EndStepAsync(TimeSpan cpuPerRequest, double cpuRatio)
     {
         int oldest = home.Nodes[0].Process!.Id; // all nodes run when a step has settled
-        double spare = await ReadSpareBytesAsync(home.Nodes[0].Setup);
+        (double cached, double freeHeap) = SpareBytesOf(await _http.GetStringAsync(
+            $"http://{home.Nodes[0].Setup.Host}:{home.Nodes[0].Setup.AdminPort}/metrics", site.Token));
         double[] values =
         [
-            (ProcessMeter.PrivateBytes(oldest) - spare) / Megabyte, ProcessMeter.Descriptors(oldest),
+            (ProcessMeter.PrivateBytes(oldest) - cached - freeHeap) / Megabyte, freeHeap / Megabyte,
+            ProcessMeter.Descriptors(oldest),
             Nodes.Max(static node => ProcessMeter.FolderBytes(node.Setup.Data)) / Megabyte,
             site.S3.Objects.Values.Sum(static content => (long)content.Length) / Megabyte,
             Volatile.Read(ref _archiveRequests) / site.Step.TotalDays, cpuPerRequest.TotalMicroseconds,
@@ -63,19 +89,4 @@ internal sealed class Costs(Site site, Fleet home, Fleet other) : IDisposable
     }
 
     public void Dispose() => _http.Dispose();
-
-    /// <summary>The small load takes months to fill the caches. What exceeds their limit counts as growth. The free
-    /// space that the garbage collector keeps rises and falls over weeks, while the live objects do not.</summary>
-    private async Task<double> ReadSpareBytesAsync(NodeSetup node)
-    {
-        string[] lines = (await _http.GetStringAsync($"http://{node.Host}:{node.AdminPort}/metrics", site.Token))
-            .Split('\n');
-        double Bytes(string name) => lines
-            .Where(line => line.StartsWith($"{name}_bytes", StringComparison.Ordinal))
-            .Sum(static line => double.Parse(line.Split(' ')[1], CultureInfo.InvariantCulture));
-        double Heap(string name) => Bytes($"dotnet_gc_last_collection_{name}_size");
-        double cached = Bytes("dynacluster_cache_used") + Bytes("dynacluster_row_cache_size");
-        return Math.Min(Bytes("dynacluster_cache_limit"), cached)
-            + Heap("memory_committed") - Heap("heap") + Heap("heap_fragmentation");
-    }
 }

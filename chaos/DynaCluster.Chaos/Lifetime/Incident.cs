@@ -10,6 +10,9 @@ internal sealed record Incident(string Name, Func<Task> RunAsync)
     /// <summary>If it is set, the incident lasts through the next step, and this ends it.</summary>
     public Func<Task>? HealAsync { get; init; }
 
+    /// <summary>The next part of the same procedure, which follows as soon as the cluster has settled.</summary>
+    public Incident? Next { get; init; }
+
     /// <summary>The alerts that may fire until the incident has ended.</summary>
     public IReadOnlyList<string> Causes { get; init; } = [];
 

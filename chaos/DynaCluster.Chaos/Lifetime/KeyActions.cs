@@ -15,9 +15,12 @@ internal sealed class KeyActions(AppAccess home, AppAccess other)
     public Incident[] All =>
     [
         Renewal,
-        new("replace the CAs", () => ChangeCertificatesAsync("add-authority", "renew", "drop-authority"))
+        new("add new CAs", () => ChangeCertificatesAsync("add-authority", "renew"))
         {
-            FailsRequests = true, // dropping a CA closes the connections that it has authenticated
+            Next = new("drop the old CAs", () => ChangeCertificatesAsync("drop-authority"))
+            {
+                FailsRequests = true, // dropping a CA closes the connections that it has authenticated
+            },
         },
         new("rotate the master key", RotateMasterKeyAsync) { IsEarly = true, FailsRequests = true },
         new("rotate the data keys", () => home.Fleet.Dyna.RunAsync("encryption", "rotate")),

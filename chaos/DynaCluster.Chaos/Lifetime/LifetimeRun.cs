@@ -191,6 +191,8 @@ internal sealed class LifetimeRun : IAsyncDisposable
         {
             _findings.Incidents.Add((_site.Clock.Day, incident.Name, _site.Clock.GetElapsedTime(begun).TotalSeconds));
         }
+
+        await (incident.Next is { } next ? HappenAsync(next) : Task.CompletedTask);
     }
 
     private async Task RunUnderWritesAsync(Incident incident, Func<Task> part)
