@@ -144,7 +144,10 @@ internal sealed class EngineRun : IAsyncDisposable
     private async Task EndAsync()
     {
         _parts.Heartbeats.Tick -= Beat;
-        await StopReplicatorsAsync();
+
+        // A replicator may wait for the disk. The engine stops meanwhile, or its heartbeats would keep the other
+        // voters from electing a leader.
+        Task replicators = StopReplicatorsAsync();
         try
         {
             await _cluster.StopAsync(CancellationToken.None).WaitAsync(_parts.Timing.Patience, _parts.Time);
@@ -154,6 +157,7 @@ internal sealed class EngineRun : IAsyncDisposable
         {
         }
 
+        await replicators;
         _log.Detach();
         await _log.DisposeAsync();
     }

@@ -4,6 +4,7 @@ using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Consensus.Ports;
 using DynaCluster.Consensus.Snapshots;
+using DynaCluster.Model.Flows;
 using DynaCluster.Model.Log;
 using DynaCluster.Simulation.Logs;
 using DynaCluster.Tests.Consensus.Logs;
@@ -56,6 +57,9 @@ public sealed class RaftClusterBed : ReplicatedClusterBed, IAsyncDisposable
     /// <summary>Clocks for replicas that start later. The engine's election timers always use the real one.</summary>
     public Dictionary<ulong, TimeProvider> Clocks { get; } = [];
 
+    /// <summary>What runs the reads of stored entries, for replicas that start later.</summary>
+    public Dictionary<ulong, ReadScheduler> DiskReads { get; } = [];
+
     public RaftGroup Group(ulong replica) => _running[replica].Group;
 
     /// <summary>The replica's disk; whether it runs or not.</summary>
@@ -81,6 +85,7 @@ public sealed class RaftClusterBed : ReplicatedClusterBed, IAsyncDisposable
             {
                 MayLead = () => !Barred.Contains(node),
                 Time = Clocks.GetValueOrDefault(node, TimeProvider.System),
+                DiskReads = DiskReads.GetValueOrDefault(node, ReadScheduler.Inline),
             },
             _founding,
             Token);
@@ -176,6 +181,8 @@ public sealed class RaftClusterBed : ReplicatedClusterBed, IAsyncDisposable
         public required Func<bool> MayLead { get; init; }
 
         public required TimeProvider Time { get; init; }
+
+        public required ReadScheduler DiskReads { get; init; }
     }
 
     private sealed class Replica : IAsyncDisposable
@@ -216,6 +223,7 @@ public sealed class RaftClusterBed : ReplicatedClusterBed, IAsyncDisposable
                 place.Store, static (message, cause) => throw new InvalidOperationException(message, cause))
             {
                 UsesLoops = true,
+                DiskReads = place.DiskReads,
             };
             NodeLogThread thread = new(log);
             RecordingState state = new();
