@@ -159,15 +159,20 @@ public sealed partial class RaftGroup
     private void LoseLeadership(EngineRun engine)
     {
         engine.StopReplication();
-        RevokeLeadership();
+        RevokeLeadership(engine);
     }
 
     /// <summary>Ends the leadership. It stops being handed out before its current holders are notified.</summary>
-    private void RevokeLeadership()
+    private void RevokeLeadership(EngineRun engine)
     {
         CancellationTokenSource? cancellation;
         lock (_gate)
         {
+            if (engine != _engine)
+            {
+                return; // a transfer has outlasted its engine, and could not resume the successor's leadership
+            }
+
             Log.EndLeadership();
             cancellation = _leadershipCancellation;
             _leadershipCancellation = null;

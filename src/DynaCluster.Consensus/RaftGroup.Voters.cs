@@ -68,7 +68,7 @@ public sealed partial class RaftGroup
         }
     }
 
-    private sealed class EngineActions(RaftGroup group, EngineRun engine) : IElectionEngine
+    internal sealed class EngineActions(RaftGroup group, EngineRun engine) : IElectionEngine
     {
         public ValueTask<bool> ReachesAsync(ulong replica, CancellationToken token)
             => group.ReachesAsync(replica, token);
@@ -78,7 +78,7 @@ public sealed partial class RaftGroup
         public Task<ulong> PauseLeadershipAsync(long term)
         {
             LeaderHint hint = group._leader;
-            group.RevokeLeadership();
+            group.RevokeLeadership(engine);
             group._barrier!.GiveUpLease(term); // set by StartAsync
             return hint.Successor;
         }

@@ -86,7 +86,7 @@ public sealed class ReadBarrier : IAsyncDisposable
     {
         lock (_gate)
         {
-            _unleasedTerm = term;
+            _unleasedTerm = Math.Max(_unleasedTerm, term); // a transfer of an earlier term may still be running
             _lease = null;
         }
     }

@@ -347,6 +347,22 @@ public sealed class RaftClusterTests
         Assert.Equal((false, false), (leads, TermAnswer.Decode(reply.Body.Span)?.IsYes));
     }
 
+    [Fact]
+    public async Task Hazard23_a_transfer_that_outlasts_its_engine_leaves_the_next_leadership_alone()
+    {
+        await using RaftClusterBed bed = await RaftClusterBed.RunAsync(1);
+        (RaftGroup group, Leadership first) = (bed.Group(1), (await bed.LeaderAsync()).Leadership);
+        RaftGroup.EngineActions transfer = new(group, group.Engine!);
+        group.Engine!.StopReplication();
+        await bed.LostAsync(first);
+        Leadership next = (await bed.LeaderAsync()).Leadership;
+
+        _ = transfer.PauseLeadershipAsync(first.Term);
+        transfer.ResumeLeadership();
+
+        Assert.NotNull(bed.TryAppend(1, next, "after"));
+    }
+
     /// <summary>Any other exception is logged as an error.</summary>
     [Fact]
     public async Task Hazard23_a_replaced_engine_cancels_what_still_reaches_it()
