@@ -87,7 +87,7 @@ internal sealed class RewindWrite(RewindRequest request) : GroupWrite<RewindResp
         foreach ((RewindItem item, PrefetchedVersion prefetched) in request.Items.Zip(_current))
         {
             byte[] key = item.Key.ToByteArray();
-            if (evaluation.StagedBytes >= Limits.ReplicatedStagedBytesMax || evaluation.Locks.BlocksWrite(key))
+            if (evaluation.StagedBytes >= evaluation.Sizes.VersionBytes || evaluation.Locks.BlocksWrite(key))
             {
                 break;
             }

@@ -71,7 +71,7 @@ internal sealed class ReplicatedBatchWrite(Target target, IReadOnlyList<ForeignV
         }
 
         int done = 0;
-        while (done < _replaced.Count && evaluation.StagedBytes < Limits.ReplicatedStagedBytesMax)
+        while (done < _replaced.Count && evaluation.StagedBytes < evaluation.Sizes.VersionBytes)
         {
             Stage(evaluation, versions[from + done], _replaced[done]);
             done++;

@@ -34,7 +34,7 @@ public sealed class LargeTransactions(SimulatedCluster cluster, Connection conne
     private long _revision;
 
     /// <summary>The nodes' limits, in about the proportion to the frame that the real ones have.</summary>
-    public static EntrySizes Sizes { get; } = new(BatchBytes: 4_000, TransactionBytes: 20_000);
+    public static EntrySizes Sizes { get; } = new(BatchBytes: 4_000, TransactionBytes: 20_000, VersionBytes: 2_000);
 
     public async Task RunAsync()
     {
