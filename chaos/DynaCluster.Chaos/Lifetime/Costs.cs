@@ -14,7 +14,7 @@ internal sealed class Costs(Site site, Fleet home, Fleet other) : IDisposable
     public IReadOnlyList<Gauge> Gauges { get; } =
     [
         new("Memory of the oldest node, without its caches and free heap", "MB", Noise: 20),
-        new("Free heap of the oldest node", "MB", Noise: 100), // it rises and falls by 50 MB over weeks
+        new("Free heap of the oldest node", "MB", Noise: 100), // a full collection can add that much
         new("Descriptors of the oldest node", "open", Noise: 20),
         new("Disk space of the fullest node", "MB", Noise: 20),
         new("Size of the archive", "MB", Noise: 5),
