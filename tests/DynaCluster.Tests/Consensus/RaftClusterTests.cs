@@ -5,8 +5,8 @@ using DynaCluster.Consensus.Frames;
 using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Model;
-using DynaCluster.Model.Flows;
 using DynaCluster.Tests.Consensus.Logs;
+using DynaCluster.Tests.Node.Sequencing;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
@@ -297,24 +297,32 @@ public sealed class RaftClusterTests
     public async Task Hazard23_another_voter_leads_while_the_replicator_of_an_ending_engine_waits_for_the_disk()
     {
         await using RaftClusterBed bed = RaftClusterBed.Found(3);
-        using HangingDisk first = new(), second = new();
-        (bed.DiskReads[1], bed.DiskReads[2]) = (first, second);
+        Dictionary<ulong, ManualDisk> disks = [];
         foreach (ulong replica in (ulong[])[1, 2])
         {
+            bed.DiskReads[replica] = disks[replica] = new ManualDisk();
             await bed.PrepareAsync(replica, term: 1, entries: 3);
             await bed.StartAsync(replica);
         }
 
         await bed.CommitAsync("before");
-        await bed.StartAsync(3); // it lacks entries that are only on the others' disks
         (ulong former, Leadership ended) = await bed.LeaderAsync();
-        await (former == 1 ? first : second).Reached.WaitAsync(bed.Token);
-        (former == 1 ? second : first).Dispose();
+        TaskCompletionSource released = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        disks[former].Released = released.Task;
+        try
+        {
+            await bed.StartAsync(3); // it lacks entries that are only on the others' disks
+            await disks[former].Reached.WaitAsync(bed.Token);
 
-        Task ending = bed.Group(former).Engine!.DisposeAsync().AsTask();
+            Task ending = bed.Group(former).Engine!.DisposeAsync().AsTask();
 
-        Assert.True((await bed.LeaderAsync(except: former)).Leadership.Term > ended.Term);
-        Assert.False(ending.IsCompleted); // the log must stay open under the read
+            Assert.True((await bed.LeaderAsync(except: former)).Leadership.Term > ended.Term);
+            Assert.False(ending.IsCompleted); // the log must stay open under the read
+        }
+        finally
+        {
+            released.SetResult();
+        }
     }
 
     [Fact]
@@ -422,23 +430,5 @@ public sealed class RaftClusterTests
         };
         links.Directory.Set(2, bed.AddressOf(2));
         return links;
-    }
-
-    /// <summary>No read ends before this is disposed of.</summary>
-    private sealed class HangingDisk : ReadScheduler, IDisposable
-    {
-        private readonly TaskCompletionSource _reached = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        private readonly TaskCompletionSource _released = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        public Task Reached => _reached.Task;
-
-        public override async Task<T> RunAsync<T>(uint table, Func<T> read)
-        {
-            _reached.TrySetResult();
-            await _released.Task;
-            return read();
-        }
-
-        public void Dispose() => _released.TrySetResult();
     }
 }

@@ -5,6 +5,11 @@ namespace DynaCluster.Tests.Node.Sequencing;
 /// <summary>Runs reads at once, unless the test holds them.</summary>
 internal sealed class ManualDisk : ReadScheduler
 {
+    private readonly TaskCompletionSource _reached = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Completes when the first read begins.</summary>
+    public Task Reached => _reached.Task;
+
     /// <summary>Reads wait until this completes.</summary>
     public Task Released { get; set; } = Task.CompletedTask;
 
@@ -16,6 +21,7 @@ internal sealed class ManualDisk : ReadScheduler
 
     public override async Task<T> RunAsync<T>(uint table, Func<T> read)
     {
+        _reached.TrySetResult();
         await Released;
         Reads++;
         return read();
