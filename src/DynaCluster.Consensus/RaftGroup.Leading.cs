@@ -52,6 +52,7 @@ public sealed partial class RaftGroup
 
     private async Task RunAsync(EngineRun engine)
     {
+        Task drained = Task.CompletedTask;
         try
         {
             while (true)
@@ -59,6 +60,7 @@ public sealed partial class RaftGroup
                 await LeadAsync(engine);
                 engine.Retire();
                 LoseLeadership(engine);
+                drained = Task.WhenAll(drained, engine.DrainAsync());
                 await engine.DisposeAsync();
                 await Task.Delay(_timing.Watch, _node.Time, _stopping.Token);
                 engine = await StartEngineAsync(_stopping.Token);
@@ -73,6 +75,8 @@ public sealed partial class RaftGroup
             _node.Log.Stop(
                 $"group {Group} could not restart its Raft engine. Check the device, then restart the node", e);
         }
+
+        await drained; // the log closes next
     }
 
     /// <summary>

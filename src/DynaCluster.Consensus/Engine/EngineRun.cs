@@ -70,7 +70,7 @@ internal sealed class EngineRun : IAsyncDisposable
         }
         catch
         {
-            await engine.DisposeAsync();
+            await Task.WhenAll(engine.DrainAsync(), engine.DisposeAsync().AsTask());
             throw;
         }
     }
@@ -93,7 +93,7 @@ internal sealed class EngineRun : IAsyncDisposable
                 await _cluster.ForceReplicationAsync().AsTask().WaitAsync(_parts.Timing.TwoRounds, _parts.Time);
             }
 
-            return Replicator is { Running.IsCompleted: false };
+            return Replicator is { IsStopped: false };
         }
         catch (Exception)
         {
@@ -107,8 +107,34 @@ internal sealed class EngineRun : IAsyncDisposable
     /// <summary>Stops replication when the leadership ends, even if the term has not changed.</summary>
     public void StopReplication() => Replicator?.Stop();
 
-    /// <summary>Keeps the engine from leading again. Its stop may have to wait for the disk.</summary>
+    /// <summary>Keeps the engine from leading again. Its stop takes time.</summary>
     public void Retire() => _isRetired = true;
+
+    /// <summary>
+    /// Ends replication for good, and completes when no replicator uses the log. Only closing the log should wait for
+    /// this, because a replicator may be reading the disk. Never faults.
+    /// </summary>
+    public async Task DrainAsync()
+    {
+        Replicator[] replicators;
+        lock (_gate)
+        {
+            _isRetired = true;
+            replicators = [.. _replicators];
+        }
+
+        foreach (Replicator replicator in replicators)
+        {
+            try
+            {
+                await replicator.DisposeAsync();
+            }
+            catch (Exception)
+            {
+                // The replicator has reported this fault, which is why the engine is being replaced.
+            }
+        }
+    }
 
     /// <summary>Stops the engine. If it does not stop in time, it is detached from the log and abandoned.</summary>
     public ValueTask DisposeAsync()
@@ -121,7 +147,7 @@ internal sealed class EngineRun : IAsyncDisposable
 
     private void Beat()
     {
-        if (Replicator is { Running.IsCompleted: false } && !_parts.Log.Members.IsAlone(_parts.Replica))
+        if (Replicator is { IsStopped: false } && !_parts.Log.Members.IsAlone(_parts.Replica))
         {
             _ = BeatAsync();
         }
@@ -144,10 +170,8 @@ internal sealed class EngineRun : IAsyncDisposable
     private async Task EndAsync()
     {
         _parts.Heartbeats.Tick -= Beat;
-
-        // A replicator may wait for the disk. The engine stops meanwhile, or its heartbeats would keep the other
-        // voters from electing a leader.
-        Task replicators = StopReplicatorsAsync();
+        Retire();
+        StopReplication();
         try
         {
             await _cluster.StopAsync(CancellationToken.None).WaitAsync(_parts.Timing.Patience, _parts.Time);
@@ -156,9 +180,11 @@ internal sealed class EngineRun : IAsyncDisposable
         catch (TimeoutException)
         {
         }
+        finally
+        {
+            _log.Detach();
+        }
 
-        await replicators;
-        _log.Detach();
         await _log.DisposeAsync();
     }
 
@@ -202,28 +228,6 @@ internal sealed class EngineRun : IAsyncDisposable
             _replicators.RemoveAll(r => r.Running.IsCompletedSuccessfully);
             _replicators.Add(replicator);
             replicator.Start();
-        }
-    }
-
-    private async Task StopReplicatorsAsync()
-    {
-        Replicator[] replicators;
-        lock (_gate)
-        {
-            _isRetired = true;
-            replicators = [.. _replicators];
-        }
-
-        foreach (Replicator replicator in replicators)
-        {
-            try
-            {
-                await replicator.DisposeAsync();
-            }
-            catch (Exception)
-            {
-                // The replicator has reported this fault, which is why the engine is being replaced.
-            }
         }
     }
 

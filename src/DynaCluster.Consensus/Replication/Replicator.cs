@@ -55,6 +55,9 @@ public sealed class Replicator : IAsyncDisposable
     /// <summary>Completes when the term ends or replication is stopped. It faults only because of a bug.</summary>
     public Task Running => _running;
 
+    /// <summary>True once it sends nothing more. <see cref="Running"/> may still wait for a read of the disk.</summary>
+    public bool IsStopped => _stopping.IsCancellationRequested;
+
     /// <summary>Called once with the exception that ends replication.</summary>
     public Action<Exception>? Failed { get; init; }
 

@@ -294,7 +294,7 @@ public sealed class RaftClusterTests
     }
 
     [Fact]
-    public async Task Hazard23_another_voter_leads_while_the_replicator_of_an_ending_engine_waits_for_the_disk()
+    public async Task Hazard23_an_engine_is_replaced_while_its_stopped_replicator_waits_for_the_disk()
     {
         await using RaftClusterBed bed = RaftClusterBed.Found(3);
         Dictionary<ulong, ManualDisk> disks = [];
@@ -309,19 +309,26 @@ public sealed class RaftClusterTests
         (ulong former, Leadership ended) = await bed.LeaderAsync();
         TaskCompletionSource released = new(TaskCreationOptions.RunContinuationsAsynchronously);
         disks[former].Released = released.Task;
+        Task closing = Task.CompletedTask;
         try
         {
             await bed.StartAsync(3); // it lacks entries that are only on the others' disks
             await disks[former].Reached.WaitAsync(bed.Token);
+            await bed.KillAsync(3);
 
-            Task ending = bed.Group(former).Engine!.DisposeAsync().AsTask();
+            bed.Group(former).Engine!.StopReplication();
 
-            Assert.True((await bed.LeaderAsync(except: former)).Leadership.Term > ended.Term);
-            Assert.False(ending.IsCompleted); // the log must stay open under the read
+            await bed.LostAsync(ended);
+            Assert.True((await bed.CommitAsync("this needs the former leader")).Term > ended.Term);
+            closing = bed.KillAsync(former);
+            await bed.StartAsync(3);
+            await bed.CommitAsync("after");
+            Assert.False(closing.IsCompleted); // the log must stay open under the read
         }
         finally
         {
             released.SetResult();
+            await closing;
         }
     }
 
