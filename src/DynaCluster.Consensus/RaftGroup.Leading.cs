@@ -163,18 +163,19 @@ public sealed partial class RaftGroup
     private void LoseLeadership(EngineRun engine)
     {
         engine.StopReplication();
-        RevokeLeadership(engine);
+        RevokeLeadership();
     }
 
     /// <summary>Ends the leadership. It stops being handed out before its current holders are notified.</summary>
-    private void RevokeLeadership(EngineRun engine)
+    /// <param name="term">If given, a leadership of any other term continues.</param>
+    private void RevokeLeadership(long? term = null)
     {
         CancellationTokenSource? cancellation;
         lock (_gate)
         {
-            if (engine != _engine)
+            if (term is not null && term != _leadership?.Term)
             {
-                return; // a transfer has outlasted its engine, and could not resume the successor's leadership
+                return; // a transfer has outlasted its term, and perhaps its engine
             }
 
             Log.EndLeadership();

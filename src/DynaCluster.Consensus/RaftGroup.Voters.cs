@@ -78,7 +78,7 @@ public sealed partial class RaftGroup
         public Task<ulong> PauseLeadershipAsync(long term)
         {
             LeaderHint hint = group._leader;
-            group.RevokeLeadership(engine);
+            group.RevokeLeadership(term);
             group._barrier!.GiveUpLease(term); // set by StartAsync
             return hint.Successor;
         }

@@ -9,7 +9,7 @@ public interface IElectionEngine
     /// <summary>Ends the election timeout now.</summary>
     Task ExpireTimeoutAsync();
 
-    /// <summary>Stops appending and gives up the read lease. Replication continues.</summary>
+    /// <summary>Stops appending in the term and gives up its read lease. Replication continues.</summary>
     /// <returns>Completes with the next leader that this replica learns of.</returns>
     Task<ulong> PauseLeadershipAsync(long term);
 

@@ -17,7 +17,11 @@ public sealed partial class SimulatedLog
 
     Task<ulong> IElectionEngine.PauseLeadershipAsync(long term)
     {
-        EndLeadership();
+        if (_leadership?.Term == term)
+        {
+            EndLeadership();
+        }
+
         _barrier?.GiveUpLease(term);
         _paused = (term, new TaskCompletionSource<ulong>());
         return _paused.Value.Successor.Task;

@@ -378,6 +378,17 @@ public sealed class RaftClusterTests
         Assert.NotNull(bed.TryAppend(1, next, "after"));
     }
 
+    [Fact]
+    public async Task Hazard23_a_transfer_that_outlasts_its_term_does_not_pause_the_same_engines_next_one()
+    {
+        await using RaftClusterBed bed = await RaftClusterBed.RunAsync(1);
+        (RaftGroup group, Leadership current) = (bed.Group(1), (await bed.LeaderAsync()).Leadership);
+
+        _ = new RaftGroup.EngineActions(group, group.Engine!).PauseLeadershipAsync(current.Term - 1);
+
+        Assert.NotNull(bed.TryAppend(1, current, "after"));
+    }
+
     /// <summary>Any other exception is logged as an error.</summary>
     [Fact]
     public async Task Hazard23_a_replaced_engine_cancels_what_still_reaches_it()

@@ -162,6 +162,16 @@ public sealed class ReadBarrierTests
             Assert.False(barrier.HoldsLease(bed.Log.Term));
         });
 
+    [Fact]
+    public async Task Hazard23_a_late_transfer_of_an_earlier_term_does_not_bring_the_lease_back()
+        => await RunAsync(s_three, async (bed, barrier) =>
+        {
+            barrier.GiveUpLease(bed.Log.Term);
+            barrier.GiveUpLease(bed.Log.Term - 1);
+            await LeaseAsync(barrier);
+            Assert.False(barrier.HoldsLease(bed.Log.Term));
+        });
+
     private async Task LeaseAsync(ReadBarrier barrier)
     {
         Task<long> confirming = barrier.ConfirmAsync();
