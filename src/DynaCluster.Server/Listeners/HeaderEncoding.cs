@@ -1,5 +1,8 @@
+using System.Buffers.Text;
+using System.Globalization;
 using System.Text;
 using System.Text.Unicode;
+using Microsoft.Net.Http.Headers;
 
 namespace DynaCluster.Server.Listeners;
 
@@ -9,7 +12,10 @@ namespace DynaCluster.Server.Listeners;
 /// </summary>
 internal sealed class HeaderEncoding : UTF8Encoding
 {
-    public static HeaderEncoding Instance { get; } = new();
+    private static readonly LengthEncoding s_length = new();
+    private static readonly HeaderEncoding s_text = new();
+
+    public static Encoding For(string header) => header == HeaderNames.ContentLength ? s_length : s_text;
 
     public override unsafe int GetCharCount(byte* bytes, int count)
     {
@@ -17,5 +23,19 @@ internal sealed class HeaderEncoding : UTF8Encoding
         return Utf8.IsValid(value) && !value.Contains((byte)0)
             ? base.GetCharCount(bytes, count)
             : throw new BadHttpRequestException("A header's value is not UTF-8, or contains a null character.");
+    }
+
+    /// <summary>
+    /// With any custom encoding, Kestrel decodes Content-Length into 20 characters, fails in the same way if it is
+    /// longer, and accepts null characters after the digits.
+    /// </summary>
+    private sealed class LengthEncoding : UTF8Encoding
+    {
+        public override int GetChars(ReadOnlySpan<byte> bytes, Span<char> chars)
+            => !bytes.ContainsAnyExceptInRange((byte)'0', (byte)'9')
+                && Utf8Parser.TryParse(bytes, out long length, out _)
+                && length.TryFormat(chars, out int written, provider: CultureInfo.InvariantCulture)
+                    ? written
+                    : throw new BadHttpRequestException("Content-Length is not a valid number of bytes.");
     }
 }

@@ -215,7 +215,7 @@ public static class HttpHost
                     configure(listen);
                     if (listen.Protocols == HttpProtocols.Http1)
                     {
-                        kestrel.RequestHeaderEncodingSelector = static _ => HeaderEncoding.Instance;
+                        kestrel.RequestHeaderEncodingSelector = HeaderEncoding.For;
                     }
                 });
             }

@@ -84,6 +84,22 @@ public sealed class BothWaysTests : IDisposable
         Assert.StartsWith($"HTTP/1.1 {status}", await bed.ExchangeAsync([request]));
     }
 
+    [Theory]
+    [InlineData("00000000000000000000000002", "200 OK")]
+    [InlineData("999999999999999999999999999999", "400 Bad Request")]
+    [InlineData("2 and more than twenty characters", "400 Bad Request")]
+    [InlineData("2\0", "400 Bad Request")]
+    [InlineData("+2", "400 Bad Request")]
+    [InlineData("\u00c3", "400 Bad Request")]
+    [InlineData("", "400 Bad Request")]
+    public async Task A_content_length_must_be_digits_that_fit_a_long(string bytes, string status)
+    {
+        DynamoEndpoint endpoint = new(_gate.Router.Context);
+        await using ListenerBed bed = await ListenerBed.StartAsync(endpoint, new(endpoint, [], false, () => false));
+        string request = ListenerBed.Request().Replace("Content-Length: 2", $"Content-Length: {bytes}");
+        Assert.StartsWith($"HTTP/1.1 {status}", await bed.ExchangeAsync([request]));
+    }
+
     [Fact]
     public async Task Both_ways_write_the_same_audit_lines()
     {
