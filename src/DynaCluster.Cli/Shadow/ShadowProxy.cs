@@ -77,11 +77,11 @@ internal sealed class ShadowProxy(
         }
 
         // The host is signed, so this rejects a request that was meant for another endpoint with the same key.
-        if (http.Host.Host is not ("127.0.0.1" or "localhost")
-            || http.Host.Port != http.HttpContext.Connection.LocalPort)
+        HostString host = new(http.Headers.Host);
+        if (host.Host is not ("127.0.0.1" or "localhost") || host.Port != http.HttpContext.Connection.LocalPort)
         {
             throw new ShadowRejection(
-                $"dyna shadow rejects requests that are signed for {http.Host}. Use its own URL as the endpoint.",
+                $"dyna shadow rejects requests that are signed for {host}. Use its own URL as the endpoint.",
                 "InvalidSignatureException");
         }
 

@@ -208,7 +208,7 @@ public sealed partial class ItemsService : Protocol.Api.Items.ItemsBase
         {
             answer.Endpoints.Add(new Endpoint
             {
-                Address = context.Host,
+                Address = context.GetHttpContext().Request.Headers.Host.ToString(),
                 CachePeriodInMinutes = DescribeEndpointsOperation.CachePeriodInMinutes,
             });
             return default;

@@ -30,8 +30,8 @@ public sealed partial class DynamoEndpoint
     /// </summary>
     private bool IsStsQuery(HttpRequest request)
         => HttpMethods.IsGet(request.Method) && request.Query["Version"] == QueryProtocol.Sts.Version
-            && (Gate?.Mode == AuthMode.On || request.Host.Host == "localhost"
-                || IPAddress.TryParse(request.Host.Host, out _));
+            && new HostString(request.Headers.Host).Host is var host
+            && (Gate?.Mode == AuthMode.On || host == "localhost" || IPAddress.TryParse(host, out _));
 
     private static bool IsForm(HttpRequest request)
         => request.ContentType?.StartsWith(FormType, StringComparison.OrdinalIgnoreCase) == true;

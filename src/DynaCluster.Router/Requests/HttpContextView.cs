@@ -32,7 +32,7 @@ internal sealed class HttpContextView(HttpContext context) : RequestView
 
     public override IQueryCollection Query => context.Request.Query;
 
-    public override string Host => context.Request.Host.Value ?? "";
+    public override string Host => context.Request.Headers.Host.ToString();
 
     public override ReadOnlyMemory<char>? Find(string header)
         => context.Request.Headers[header] is { Count: > 0 } values

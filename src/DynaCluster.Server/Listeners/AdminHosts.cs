@@ -16,7 +16,8 @@ internal sealed class AdminHosts(IPAddress bind, string advertised)
 
     // The last two are a container's names for its host. Docker Desktop and Podman Desktop route them to loopback.
     private readonly FrozenSet<string> _names = FrozenSet.Create(
-        StringComparer.OrdinalIgnoreCase, "localhost", advertised, "host.docker.internal", "host.containers.internal");
+        StringComparer.OrdinalIgnoreCase, "localhost", AsSent(advertised), "host.docker.internal",
+        "host.containers.internal");
 
     private readonly bool _isOpen = !IPAddress.IsLoopback(bind);
 
@@ -24,4 +25,8 @@ internal sealed class AdminHosts(IPAddress bind, string advertised)
     public bool Allow(string host)
         => host.Length == 0 || IPAddress.TryParse(host, out _) || _names.Contains(host)
             || (_isOpen && !host.Contains('.')); // a container or service name; public sites always have a dot
+
+    /// <summary>Clients send an international name in Punycode.</summary>
+    private static string AsSent(string name)
+        => Uri.TryCreate($"http://{name}", UriKind.Absolute, out Uri? url) ? url.IdnHost : name;
 }

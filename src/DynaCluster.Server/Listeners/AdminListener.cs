@@ -38,7 +38,7 @@ public static class AdminListener
         app.Use((context, next) => TlsListener.IsEncrypted(context) ? next(context)
             : !options.Insecure && !IsOfThisMachine(context.Connection)
                 ? WriteAsync(context, StatusCodes.Status403Forbidden, ApiErrors.TlsRequired.Message)
-            : hosts.Allow(context.Request.Host.Host) ? next(context)
+            : hosts.Allow(new HostString(context.Request.Headers.Host).Host) ? next(context)
             : WriteAsync(context, StatusCodes.Status403Forbidden, AdminHosts.Rule));
         if (secrets.MetricsToken is { } token)
         {

@@ -111,7 +111,7 @@ internal sealed class RouterHost
         var context = new DefaultHttpContext();
         context.Request.Method = "POST";
         context.Request.Path = "/";
-        context.Request.Host = new HostString("db.example", 8000);
+        context.Request.Headers.Host = "db.example:8000";
         var sent = new MemoryStream();
         context.Response.Body = sent;
         fill(context.Request);

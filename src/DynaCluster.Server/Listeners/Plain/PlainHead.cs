@@ -116,15 +116,14 @@ public sealed class PlainHead
         return null;
     }
 
-    /// <summary>A name, an IPv4 address or an IPv6 address, and a port. Kestrel decodes international names.</summary>
+    /// <summary>A name, an IPv4 address or an IPv6 address, and a port.</summary>
     private static bool IsPlainHost(ReadOnlySpan<char> host)
     {
         int portAt = host.LastIndexOf(':') is var colon && colon > host.LastIndexOf(']') ? colon : host.Length;
         return (portAt == host.Length || (host[portAt..] is [_, _, ..] && IsNumber(host[(portAt + 1)..])))
             && (host[..portAt] is ['[', .. var address, ']']
                 ? address.Length >= "::1".Length && !address.ContainsAnyExcept(s_addressCharacters)
-                : portAt > 0 && !host[..portAt].ContainsAnyExcept(s_hostCharacters))
-            && !host.Contains("xn--", StringComparison.OrdinalIgnoreCase);
+                : portAt > 0 && !host[..portAt].ContainsAnyExcept(s_hostCharacters));
     }
 
     /// <summary>The low five bits of a letter do not depend on its case.</summary>

@@ -22,6 +22,7 @@ public sealed class CallerTests(CallerTests.OpenServer open) : IClassFixture<Cal
     [InlineData("page.example:8003")]
     [InlineData("127.0.0.1.page.example:8003")]
     [InlineData("db.example.com.page.example")]
+    [InlineData("xn--0.example")]
     public async Task HazardS01_The_admin_door_does_not_answer_to_a_name_that_was_made_to_lead_to_it(string host)
         => Assert.Equal(HttpStatusCode.Forbidden, await AdminAsync(host));
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using DynaCluster.Telemetry;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DynaCluster.Tests.Consensus.Links;
 
@@ -35,7 +36,9 @@ public sealed class LinkLog(ulong node) : ILogger, ILoggerFactory
             $"node {node} {logLevel}: {formatter(state, exception)} {exception}");
     }
 
-    public ILogger CreateLogger(string categoryName) => this;
+    /// <summary>A server turns this category off too, because it gives every request an activity.</summary>
+    public ILogger CreateLogger(string categoryName)
+        => categoryName == "Microsoft.AspNetCore.Hosting.Diagnostics" ? NullLogger.Instance : this;
 
     public void AddProvider(ILoggerProvider provider)
     {

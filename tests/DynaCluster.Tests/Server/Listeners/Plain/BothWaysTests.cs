@@ -24,7 +24,7 @@ public sealed class BothWaysTests : IDisposable
         "Transfer-Encoding: chunked", "Transfer-Encoding: identity", "Transfer-Encoding:", "Expect: 100-continue",
         "Upgrade: h2c", "Connection: close", "Connection: Close", "Connection: Keep-Alive", "Connection: upgrade",
         "Connection: close, keep-alive", "Connection:", "Host: [::1]:80", "Host: [:]", "Host: a:", "Host: :80", "Host:",
-        "Host: xn--a", "Host: a b", "Origin: https://example.com", "Content-Encoding: gzip", "Accept-Encoding: gzip",
+        "Host: xn--0", "Host: a b", "Origin: https://example.com", "Content-Encoding: gzip", "Accept-Encoding: gzip",
         "Content-Type: application/json; charset=utf-8", "Content-Type: text/plain", "X-Amz-Target:",
         "X-Amz-Security-Token: a", "X-Forwarded-For: 192.0.2.1", "Date: Tue, 14 Nov 2023 22:13:20 GMT", " folded",
         "Name : value", ": value", "Name", "Name:\tvalue \t", $"Long: {new string('x', 32_400)}", "",
@@ -98,6 +98,20 @@ public sealed class BothWaysTests : IDisposable
         await using ListenerBed bed = await ListenerBed.StartAsync(endpoint, new(endpoint, [], false, () => false));
         string request = ListenerBed.Request().Replace("Content-Length: 2", $"Content-Length: {bytes}");
         Assert.StartsWith($"HTTP/1.1 {status}", await bed.ExchangeAsync([request]));
+    }
+
+    [Theory]
+    [InlineData("xn--0", false)]
+    [InlineData("xn--0", true)]
+    [InlineData("xn--bcher-kva.example:8000", false)]
+    [InlineData("xn--bcher-kva.example:8000", true)]
+    public async Task A_host_in_Punycode_is_used_as_it_was_sent(string host, bool isDirect)
+    {
+        DynamoEndpoint endpoint = new(_gate.Router.Context);
+        await using ListenerBed bed =
+            await ListenerBed.StartAsync(endpoint, isDirect ? new(endpoint, [], false, () => false) : null);
+        string request = ListenerBed.Request("DescribeEndpoints").Replace("db.example", host);
+        Assert.Contains($"\"Address\":\"{host}\"", await bed.ExchangeAsync([request]));
     }
 
     [Fact]
