@@ -154,11 +154,7 @@ internal sealed class Fleet : IAsyncDisposable
         ClusterStatusResponse status = new();
         await Site.UntilAsync(async () =>
         {
-            if (Running.FirstOrDefault(static node => node.Process?.HasExited == true) is { } ended)
-            {
-                throw new ViolationException(ended.DescribeExit());
-            }
-
+            ViolationException.ThrowIfAny(Site.FindExit()); // the status needs some time to show it
             status = await AskAsync<ClusterStatusResponse>("ClusterStatus") ?? new() { Summary = "It is rejected." };
             bool Responds(Member node)
                 => status.Nodes.Any(one => one.Alive && one.Definition.NodeAddress == node.Setup.NodeAddress);
@@ -198,7 +194,7 @@ internal sealed class Fleet : IAsyncDisposable
             ["AWS_SECRET_ACCESS_KEY"] = "chaos",
             ["AWS_EC2_METADATA_DISABLED"] = "true",
         };
-        Member node = new(Site.NewNode() with { Zone = zone, Environment = environment }, Site);
+        Member node = Site.NewNode(zone, environment);
         Start(node, options);
         return node;
     }

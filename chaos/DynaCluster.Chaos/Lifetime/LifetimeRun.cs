@@ -220,6 +220,12 @@ internal sealed class LifetimeRun : IAsyncDisposable
 
     private LifetimeFindings Conclude()
     {
+        if (_site.FindExit() is { } exit
+            && !_findings.Violations.Any(one => one.Contains(exit, StringComparison.Ordinal)))
+        {
+            _findings.Violations.Add(exit);
+        }
+
         _findings.Violations.AddRange(LogCheck.FindViolations(_site.Folder).Union(LogCheck.FindErrors(_site.Folder)));
         _findings.Violations.AddRange(
             from gauge in _costs.Gauges where gauge.KeepsGrowing select $"This keeps growing. {gauge.Summary}");

@@ -7,6 +7,8 @@ internal sealed class Member(NodeSetup setup, Site site) : IAsyncDisposable
 {
     private static readonly TimeSpan s_stopPatience = TimeSpan.FromMinutes(1);
 
+    private readonly Lock _gate = new();
+
     public NodeSetup Setup => setup;
 
     /// <summary>Null while the run has stopped the node.</summary>
@@ -21,12 +23,11 @@ internal sealed class Member(NodeSetup setup, Site site) : IAsyncDisposable
     /// <param name="signal">Of <see cref="Signals"/>.</param>
     public async Task StopAsync(int signal)
     {
-        if (Process is { } process)
+        if (TakeProcess() is { } process)
         {
-            Process = null;
             using (process)
             {
-                ViolationException.ThrowIfAny(process.HasExited ? DescribeExit() : null);
+                ViolationException.ThrowIfAny(ExitOf(process));
                 process.Send(signal);
                 ViolationException.ThrowIfAny(
                     !await process.WaitForExitAsync(s_stopPatience) ? $"{setup.Name} ignores the signal {signal}."
@@ -37,8 +38,14 @@ internal sealed class Member(NodeSetup setup, Site site) : IAsyncDisposable
         }
     }
 
-    public string DescribeExit()
-        => $"{setup.Name} has exited: {File.ReadLines(setup.Log).LastOrDefault("Its log is empty.")}";
+    /// <summary>Null unless the node has exited although the run did not stop it. Thread-safe.</summary>
+    public string? FindExit()
+    {
+        lock (_gate)
+        {
+            return Process is { } process ? ExitOf(process) : null;
+        }
+    }
 
     public Task UntilReadyAsync() => site.UntilReadyAsync(
         new Uri($"http://{setup.Host}:{setup.AdminPort}/readyz"), () => $"{setup.Name} is not ready.");
@@ -49,9 +56,24 @@ internal sealed class Member(NodeSetup setup, Site site) : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        using NodeProcess? process = Process;
-        Process = null;
+        using NodeProcess? process = TakeProcess();
         process?.Send(Signals.Kill);
         await (process?.WaitForExitAsync(s_stopPatience) ?? Task.CompletedTask);
     }
+
+    /// <summary>From then on, the process is expected to exit.</summary>
+    private NodeProcess? TakeProcess()
+    {
+        lock (_gate)
+        {
+            NodeProcess? process = Process;
+            Process = null;
+            return process;
+        }
+    }
+
+    private string? ExitOf(NodeProcess process) => process.HasExited
+        ? $"{setup.Name} has exited with the code {process.ExitCode}. Its last line: "
+            + File.ReadLines(setup.Log).LastOrDefault("none")
+        : null;
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using DynaCluster.Processes;
 
 namespace DynaCluster.Chaos.Lifetime;
@@ -8,6 +9,7 @@ internal sealed record Site(RunFolder Folder, SteppedClock Clock, MemoryS3 S3, C
     private static readonly TimeSpan s_silence = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
 
+    private readonly ConcurrentQueue<Member> _members = [];
     private int _nodes;
 
     /// <summary>How far the clock moves between two loads.</summary>
@@ -17,7 +19,15 @@ internal sealed record Site(RunFolder Folder, SteppedClock Clock, MemoryS3 S3, C
     public TimeSpan Patience { get; init; } = TimeSpan.FromMinutes(2);
 
     /// <summary>The nodes of all regions have different numbers, and so different files.</summary>
-    public NodeSetup NewNode() => NodeSetup.In(Folder, _nodes++);
+    public Member NewNode(string zone, Dictionary<string, string> environment)
+    {
+        Member node = new(NodeSetup.In(Folder, _nodes++) with { Zone = zone, Environment = environment }, this);
+        _members.Enqueue(node);
+        return node;
+    }
+
+    /// <summary>Describes a node that has exited although the run did not stop it. Null if there is none.</summary>
+    public string? FindExit() => _members.Select(static node => node.FindExit()).OfType<string>().FirstOrDefault();
 
     public Task PauseAsync(double seconds) => Task.Delay(TimeSpan.FromSeconds(seconds), Clock, Token);
 
@@ -40,12 +50,13 @@ internal sealed record Site(RunFolder Folder, SteppedClock Clock, MemoryS3 S3, C
     }
 
     /// <param name="findProblem">Returns null when the wait is over.</param>
-    /// <exception cref="ViolationException">The problem has lasted too long.</exception>
+    /// <exception cref="ViolationException">The problem has lasted too long, or a node has exited.</exception>
     public async Task UntilAsync(Func<Task<string?>> findProblem)
     {
         TimeSpan told = TimeSpan.Zero;
         for (long begun = Clock.GetTimestamp(); await findProblem() is { } problem;)
         {
+            ViolationException.ThrowIfAny(FindExit());
             if (Clock.GetElapsedTime(begun) > (2 * told) + s_silence)
             {
                 told = Clock.GetElapsedTime(begun);
