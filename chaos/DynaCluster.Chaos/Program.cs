@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Invocation;
 using DynaCluster.Chaos.Lifetime;
 using DynaCluster.Chaos.Regions;
 using DynaCluster.Chaos.Reports;
@@ -163,8 +164,9 @@ root.SetAction(async (parsed, token) =>
         return 2;
     }
 });
-// Taking everything away again needs its time after Ctrl+C.
-return await root.Parse(args).InvokeAsync(new InvocationConfiguration
+ParseResult command = root.Parse(args);
+int exitCode = await command.InvokeAsync(new InvocationConfiguration
 {
-    ProcessTerminationTimeout = TimeSpan.FromMinutes(1),
+    ProcessTerminationTimeout = TimeSpan.FromMinutes(1), // for the cleanup after Ctrl+C
 });
+return command.Action is ParseErrorAction ? 2 : exitCode; // the library's code for a mistake, 1, means a violation

@@ -7,23 +7,24 @@ namespace DynaCluster.Cluster.Tests.Processes;
 public sealed class ChaosArgumentTests
 {
     [Theory(Explicit = true)]
-    [InlineData("--days abc", 1, "--days must be a whole number from 2 to 3000.")]
-    [InlineData("--days 1", 1, "--days must be a whole number from 2 to 3000.")]
-    [InlineData("--days", 1, "'--days'")]
-    [InlineData("--days 2 --minutes 1", 1, "--minutes cannot be combined with --days.")]
-    [InlineData("--former /bin/true", 1, "--former needs --days.")]
-    [InlineData("--days 2 --former /no/such/server", 2, "Omit --former")]
-    [InlineData("--days 2 --former /bin/true", 2, "/bin/true is not a DynaCluster server.")]
-    [InlineData("--days 2 --report /no/such/report.html", 2, "Give --report a file")]
-    [InlineData("--minutes 1 --report /", 2, "Give --report a file")]
-    public async Task A_mistake_is_explained(string arguments, int expectedCode, string expected)
+    [InlineData("--dayz 2", "'--dayz'")]
+    [InlineData("--days abc", "--days must be a whole number from 2 to 3000.")]
+    [InlineData("--days 1", "--days must be a whole number from 2 to 3000.")]
+    [InlineData("--days", "'--days'")]
+    [InlineData("--days 2 --minutes 1", "--minutes cannot be combined with --days.")]
+    [InlineData("--former /bin/true", "--former needs --days.")]
+    [InlineData("--days 2 --former /no/such/server", "Omit --former")]
+    [InlineData("--days 2 --former /bin/true", "/bin/true is not a DynaCluster server.")]
+    [InlineData("--days 2 --report /no/such/report.html", "Give --report a file")]
+    [InlineData("--minutes 1 --report /", "Give --report a file")]
+    public async Task A_mistake_is_explained(string arguments, string expected)
     {
         string program = Path.Combine(ServerBinary.OutputOf("chaos/DynaCluster.Chaos"), "DynaCluster.Chaos");
 
         (int exitCode, string output) = await Shell.RunAsync($"'{program}' {arguments}");
 
         Assert.Contains(expected, output);
-        Assert.Equal(expectedCode, exitCode);
+        Assert.Equal(2, exitCode);
     }
 
     [Fact(Explicit = true)]
