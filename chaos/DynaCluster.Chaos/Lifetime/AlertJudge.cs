@@ -50,10 +50,10 @@ internal sealed partial class AlertJudge : IAsyncDisposable
         ListTargets();
         int nodes = _fleets.Sum(static fleet => fleet.Nodes.Count);
         long nowMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds(), begun = _site.Clock.GetTimestamp();
-        await _site.UntilReadyAsync(_readiness, () => $"Prometheus is not ready. Its output: {_process.Output}");
+        await _site.UntilReadyAsync(_readiness, () => $"Prometheus is not ready. {_process.Output}".TrimEnd());
         await _site.UntilAsync(async () =>
             await QueryAsync($"count(timestamp(up) * 1000 > {nowMs}) == {nodes} and count(up) == {nodes}") is []
-                ? $"Prometheus does not scrape every node. Its output: {_process.Output}"
+                ? $"Prometheus does not scrape every node. {_process.Output}".TrimEnd()
                 : null);
         await _site.UntilAsync(async () =>
         {

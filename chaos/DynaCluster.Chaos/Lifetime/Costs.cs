@@ -13,14 +13,14 @@ internal sealed class Costs(Site site, Fleet home, Fleet other) : IDisposable
 
     public IReadOnlyList<Gauge> Gauges { get; } =
     [
-        new("Memory of the oldest node, without its caches and free heap", "MB", Noise: 20),
-        new("Free heap of the oldest node", "MB", Noise: 100), // a full collection can add that much
-        new("Descriptors of the oldest node", "open", Noise: 20),
-        new("Disk space of the fullest node", "MB", Noise: 20),
-        new("Size of the archive", "MB", Noise: 5),
-        new("Archive requests", "per day", Noise: 50),
-        new("CPU time of all nodes", "µs per request", Noise: 100),
-        new("CPU time of all nodes", "% of the client's", Noise: 10),
+        new("memory", "Memory of the oldest node, without its caches and free heap", "MB", Noise: 20),
+        new("free heap", "Free heap of the oldest node", "MB", Noise: 100), // a full collection can add that much
+        new("descriptors", "Descriptors of the oldest node", "open", Noise: 20),
+        new("disk", "Disk space of the fullest node", "MB", Noise: 20),
+        new("archive", "Size of the archive", "MB", Noise: 5),
+        new("archive requests", "Archive requests", "per day", Noise: 50),
+        new("CPU", "CPU time of all nodes", "µs per request", Noise: 100),
+        new("relative CPU", "CPU time of all nodes", "% of the client's", Noise: 10),
     ];
 
     private IEnumerable<Member> Nodes => home.Nodes.Concat(other.Nodes);

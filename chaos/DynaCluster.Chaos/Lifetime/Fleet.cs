@@ -173,7 +173,7 @@ internal sealed class Fleet : IAsyncDisposable
             ? $"A job of {Region} is open: {job.Id.Kind} {job.Table?.Name} {job.Delay}"
             : status.Tables.FirstOrDefault(one => one.LatestMs < timeMs || one.Window is not { CopiedAtMs: > 0 })
                 is { } late
-            ? $"The archive of {Region} is behind: {late}"
+            ? $"The archive of {Region} is behind: {LackOf(late, timeMs)}"
             : null);
 
     public async ValueTask DisposeAsync()
@@ -185,6 +185,10 @@ internal sealed class Fleet : IAsyncDisposable
             await node.DisposeAsync();
         }
     }
+
+    private static string LackOf(TableProtection table, long timeMs) => table.Window is { CopiedAtMs: > 0 }
+        ? $"the journal of {table.TableName} ends at {Dyna.TextOf(table.LatestMs)}, before {Dyna.TextOf(timeMs)}."
+        : $"{table.TableName} has no base copy.";
 
     private Member StartNew(string zone, string[] options)
     {

@@ -1,8 +1,9 @@
 namespace DynaCluster.Chaos.Lifetime;
 
 /// <summary>A cost that must stop growing under constant load.</summary>
+/// <param name="Label">The short name, for each step's line.</param>
 /// <param name="Noise">Growth by less than this amount does not count.</param>
-internal sealed record Gauge(string Name, string Unit, double Noise)
+internal sealed record Gauge(string Label, string Name, string Unit, double Noise)
 {
     /// <summary>By then, the archive has had its full size for a week.</summary>
     public const int FirstDay = 2 * LifetimeRun.RetentionDays;

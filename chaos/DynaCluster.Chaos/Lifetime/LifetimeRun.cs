@@ -36,7 +36,7 @@ internal sealed class LifetimeRun : IAsyncDisposable
         _access = [new(_home), new(_other)];
         _app = new(_access[0], _access[1], _record, new Random(seeds.Next()));
         (_check, _costs) = (new(_access[0], _access[1], _record), new(site, _home, _other));
-        (_findings, _keys) = (new(days, seed, _costs.Gauges), new(_access[0], _access[1]));
+        (_findings, _keys) = (new(days, seed, former, _costs.Gauges), new(_access[0], _access[1]));
         _recovery = new(_access[0], _access[1], _check, new Random(seeds.Next()));
         LifetimeFaults faults = new(_home, _other, new Random(seeds.Next()));
         Incident[] actions =
@@ -73,9 +73,9 @@ internal sealed class LifetimeRun : IAsyncDisposable
         };
         await using LifetimeRun run = new(site, days, seed, former ?? ServerBinary.Path);
         Console.WriteLine($"{days} days with the seed {seed} in {folder.Path}");
-        Console.WriteLine($"The nodes begin with {former ?? ServerBinary.Path}, and upgrade to {ServerBinary.Path}.");
+        Console.WriteLine(run._findings.Servers);
         Console.WriteLine("Waits are normal while nodes start or recover. Each step prints these costs:");
-        Console.WriteLine(string.Concat(run._costs.Gauges.Select(static one => $"  {one.Name} ({one.Unit})\n")));
+        Console.WriteLine(string.Concat(run._costs.Gauges.Select(static one => $"  {one.Label}: {one.Name}\n")));
         try
         {
             await run.LiveAsync();
@@ -174,9 +174,14 @@ internal sealed class LifetimeRun : IAsyncDisposable
             await _costs.EndStepAsync(perRequest, nodesCpu / clientCpu);
         }
 
-        Console.WriteLine($"day {_site.Clock.Day:0.0} ({_site.Clock.GetElapsedTime(begun).TotalSeconds:0.0} s): "
-            + string.Join(", ", _costs.Gauges.Select(static one => $"{one.Samples[^1].Value:0} {one.Unit}"))
-            + _access[0].Caller.TakeFailures());
+        string costs =
+            string.Join(", ", _costs.Gauges.Select(static one => $"{one.Label} {one.Samples[^1].Value:0} {one.Unit}"));
+        Console.WriteLine(
+            $"day {_site.Clock.Day:0.0} ({_site.Clock.GetElapsedTime(begun).TotalSeconds:0.0} s): {costs}");
+        if (_access[0].Caller.TakeFailures() is { Length: > 0 } failures)
+        {
+            Console.WriteLine($"    requests failed and were repeated, as a step's elections allow{failures}");
+        }
     }
 
     private async Task HappenAsync(Incident incident)
@@ -201,7 +206,8 @@ internal sealed class LifetimeRun : IAsyncDisposable
         await _app.TrickleAsync(part());
         if (caller.TakeFailures() is { Length: > 0 } failures)
         {
-            Console.WriteLine($"    requests have failed{failures}");
+            string verdict = incident.FailsRequests ? "as this incident allows" : "which is a violation";
+            Console.WriteLine($"    requests failed and were repeated, {verdict}{failures}");
             if (!incident.FailsRequests)
             {
                 _findings.Violations.Add($"Day {_site.Clock.Day:0.0}: \"{incident.Name}\" fails requests{failures}");

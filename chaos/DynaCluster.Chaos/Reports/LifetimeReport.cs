@@ -26,7 +26,8 @@ internal static class LifetimeReport
         return $"""
             <!doctype html><html lang='en'><meta charset='utf-8'><meta name='viewport' content='width=device-width'>
             <title>DynaCluster chaos</title><style>{ReportStyle.Css}</style><main>
-            <h1>{findings.Days} days</h1><p class='sub'>seed {findings.Seed}</p>
+            <h1>{findings.Days} days</h1>
+            <p class='sub'>Seed {findings.Seed}. {WebUtility.HtmlEncode(findings.Servers)}</p>
             <div class='verdict {(findings.Violations.Count == 0 ? "clean" : "dirty")}'><b>{VerdictOf(findings)}</b>
             <pre>{WebUtility.HtmlEncode(string.Join('\n', findings.Violations))}</pre></div>
             <h2>Costs</h2><p class='sub'>Growth is judged after the shaded days. Each mark is a fault or an action.</p>

@@ -21,7 +21,7 @@ public sealed class GaugeTests
 
     private static bool Of(int days, Func<int, double> value)
     {
-        Gauge gauge = new("Memory", "MB", Noise: 20);
+        Gauge gauge = new("memory", "Memory", "MB", Noise: 20);
         gauge.Samples.AddRange(Enumerable.Range(1, days).Select(day => ((double)day, value(day))));
         return gauge.KeepsGrowing;
     }
