@@ -78,6 +78,8 @@ public sealed class RunFolder : IAsyncDisposable
             {
                 Signals.Send(process, Signals.Kill);
             }
+
+            DeleteDiagnosticFiles(line);
         }
 
         foreach (string undo in Lines(path, Networks))
@@ -101,6 +103,14 @@ public sealed class RunFolder : IAsyncDisposable
         }
 
         await DeleteAsync(path);
+    }
+
+    /// <summary>.NET names these files after a process's id and start time. A killed process leaves them.</summary>
+    private static void DeleteDiagnosticFiles(string mark)
+    {
+        string key = mark.Replace(' ', '-');
+        string[] names = [$"dotnet-diagnostic-{key}-socket", $"clr-debug-pipe-{key}-in", $"clr-debug-pipe-{key}-out"];
+        Array.ForEach(names, static name => File.Delete(System.IO.Path.Combine(System.IO.Path.GetTempPath(), name)));
     }
 
     /// <summary>A process that was just killed may still write for a moment.</summary>
