@@ -10,7 +10,7 @@ namespace DynaCluster.Server.Listeners;
 /// Decodes the values of HTTP/1.1 request headers as UTF-8, and rejects invalid ones with status 400. With its default
 /// encoding, Kestrel closes such a connection without a response and logs a warning with a stack trace.
 /// </summary>
-internal sealed class HeaderEncoding : UTF8Encoding
+internal class HeaderEncoding : UTF8Encoding
 {
     private static readonly LengthEncoding s_length = new();
     private static readonly HeaderEncoding s_text = new();
@@ -27,9 +27,9 @@ internal sealed class HeaderEncoding : UTF8Encoding
 
     /// <summary>
     /// With any custom encoding, Kestrel decodes Content-Length into 20 characters, fails in the same way if it is
-    /// longer, and accepts null characters after the digits.
+    /// longer, and accepts null characters after the digits. It decodes a trailer of that name as any other text.
     /// </summary>
-    private sealed class LengthEncoding : UTF8Encoding
+    private sealed class LengthEncoding : HeaderEncoding
     {
         public override int GetChars(ReadOnlySpan<byte> bytes, Span<char> chars)
             => !bytes.ContainsAnyExceptInRange((byte)'0', (byte)'9')

@@ -114,6 +114,20 @@ public sealed class BothWaysTests : IDisposable
         Assert.Contains($"\"Address\":\"{host}\"", await bed.ExchangeAsync([request]));
     }
 
+    [Theory]
+    [InlineData("Content-Length: 2", "200 OK")]
+    [InlineData("Content-Length: 2\0", "400 Bad Request")]
+    [InlineData("Content-Length: \u00c3", "400 Bad Request")]
+    [InlineData("X-Note: a\0b", "400 Bad Request")]
+    public async Task A_trailer_must_be_UTF8_without_a_null_character(string trailer, string status)
+    {
+        DynamoEndpoint endpoint = new(_gate.Router.Context);
+        await using ListenerBed bed = await ListenerBed.StartAsync(endpoint, new(endpoint, [], false, () => false));
+        string request = ListenerBed.Request().Replace(
+            "Content-Length: 2\r\n\r\n{}", $"Transfer-Encoding: chunked\r\n\r\n2\r\n{{}}\r\n0\r\n{trailer}\r\n\r\n");
+        Assert.StartsWith($"HTTP/1.1 {status}", await bed.ExchangeAsync([request]));
+    }
+
     [Fact]
     public async Task Both_ways_write_the_same_audit_lines()
     {
