@@ -110,6 +110,7 @@ public sealed partial class ShadowTests(ServerPair pair) : IClassFixture<ServerP
 
     [Theory(Explicit = true)]
     [InlineData("127.0.0.1:1", HttpStatusCode.BadRequest)]
+    [InlineData("xn--0.example", HttpStatusCode.BadRequest)]
     [InlineData(null, HttpStatusCode.OK)]
     public async Task A_request_must_be_signed_for_the_shadows_own_address(string? host, HttpStatusCode expected)
     {
