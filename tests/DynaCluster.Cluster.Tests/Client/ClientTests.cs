@@ -251,17 +251,18 @@ public sealed class ClientTests(SharedServer fixture) : IAsyncLifetime
             call.ResponseStream.Current.ListServicesResponse.Service.Select(service => service.Name).Order());
     }
 
-    [Theory]
-    [InlineData("xn--0.example")]
-    [InlineData("xn--bcher-kva.example:8001")]
-    public async Task DescribeEndpoints_returns_a_host_in_Punycode_as_it_was_sent(string host)
+    [Fact]
+    public async Task DescribeEndpoints_returns_a_host_in_Punycode_as_it_was_sent()
     {
-        using HttpClient http = new(new SocketsHttpHandler { UseProxy = false });
-        http.DefaultRequestHeaders.Host = host;
-        using GrpcChannel channel = GrpcChannel.ForAddress(fixture.Server.Grpc, new() { HttpClient = http });
-        DescribeEndpointsResponse response =
-            await new Items.ItemsClient(channel).DescribeEndpointsAsync(new(), cancellationToken: Token);
-        Assert.Equal(host, Assert.Single(response.Endpoints).Address);
+        foreach (string host in (string[])["xn--0.example", "xn--bcher-kva.example:8001"])
+        {
+            using HttpClient http = new(new SocketsHttpHandler { UseProxy = false });
+            http.DefaultRequestHeaders.Host = host;
+            using GrpcChannel channel = GrpcChannel.ForAddress(fixture.Server.Grpc, new() { HttpClient = http });
+            DescribeEndpointsResponse response =
+                await new Items.ItemsClient(channel).DescribeEndpointsAsync(new(), cancellationToken: Token);
+            Assert.Equal(host, Assert.Single(response.Endpoints).Address);
+        }
     }
 
     private Task WriteManyAsync(int count)
