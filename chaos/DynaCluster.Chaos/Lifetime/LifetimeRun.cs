@@ -174,8 +174,8 @@ internal sealed class LifetimeRun : IAsyncDisposable
             await _costs.EndStepAsync(perRequest, nodesCpu / clientCpu);
         }
 
-        string costs =
-            string.Join(", ", _costs.Gauges.Select(static one => $"{one.Label} {one.Samples[^1].Value:0} {one.Unit}"));
+        string costs = lasting is not null ? "costs are not measured during this incident" : string.Join(
+            ", ", _costs.Gauges.Select(static one => $"{one.Label} {one.Samples[^1].Value:0} {one.Unit}"));
         Console.WriteLine(
             $"day {_site.Clock.Day:0.0} ({_site.Clock.GetElapsedTime(begun).TotalSeconds:0.0} s): {costs}");
         if (_access[0].Caller.TakeFailures() is { Length: > 0 } failures)
