@@ -4,6 +4,7 @@ import { mkdirSync } from 'node:fs'
 import { after, test } from 'node:test'
 import { HANDS, visit } from './visitor.mjs'
 import { Server, dyna, folder, startLab, until } from './servers.mjs'
+import { intercept } from './views.mjs'
 
 mkdirSync(`${folder}/archive`)
 await startLab('--port', '18200', '--set', `archive=${folder}/archive`, '--set', 'journal-interval=2s')
@@ -74,6 +75,32 @@ test('a node that is down is left out of the figures, and the doctor names it', 
   await user.sees('The node is unreachable')
 })
 
+test('an overdue table is named before an older backup, and the doctor links to it', async (t) => {
+  const user = await visit(t, overview)
+  let isBroken = false
+  await intercept(user, server, {
+    ArchiveStatus(status) {
+      const schedule = { lastAtMs: `${Date.now() - 3_600_000}` }
+      status.tables = [
+        { tableName: 'drafts', recoveryPeriodDays: 0, isStale: false, schedule },
+        { tableName: 'orders', recoveryPeriodDays: 7, isStale: isBroken, latestMs: `${Date.now() - 600_000}` },
+      ]
+      status.problem = isBroken ? 'The archive is full.' : ''
+    },
+    ExamineCluster(report) {
+      report.Findings = isBroken ? [{ Check: 'backups', Problem: 'Nothing is archived.', Remedy: 'Make room.' }] : []
+    },
+  })
+  const tile = region(user, 'Age of recovery point')
+  await tile.getByText('drafts (start of its last backup), the oldest of 2 protected tables').waitFor()
+  await user.sees('0 problems for production')
+  isBroken = true
+  await tile.getByText('orders, the oldest of 1 overdue table. The archive is full.').waitFor()
+  for (const link of [tile.locator('a.bad'), region(user, 'Doctor').getByRole('link')]) {
+    assert.equal(await link.getAttribute('href'), '#/tables/orders/backups')
+  }
+})
+
 test('throttling is shown, and its link leads to the table', async (t) => {
   const { TableArn: ResourceArn } = (await server.call('DescribeTable', { TableName: 'drafts' })).Table
   await server.call('TagResource', { ResourceArn, Tags: [{ Key: 'dynacluster:refuse-every', Value: '1' }] })
@@ -84,6 +111,18 @@ test('throttling is shown, and its link leads to the table', async (t) => {
   })
   await user.use(region(user, 'Throttled').getByRole('link'))
   await user.page.locator('tbody tr').first().getByText('drafts').waitFor()
+})
+
+test('the items of a batch that is partly throttled are shown', async (t) => {
+  await server.table('imports', { id: 'S' })
+  const { TableArn: ResourceArn } = (await server.call('DescribeTable', { TableName: 'imports' })).Table
+  await server.call('TagResource', { ResourceArn, Tags: [{ Key: 'dynacluster:refuse-every', Value: '2' }] })
+  const imports = Array.from({ length: 25 }, (_, i) => ({ PutRequest: { Item: { id: { S: `${i}` } } } }))
+  const user = await visit(t, overview)
+  await until(async () => {
+    await server.call('BatchWriteItem', { RequestItems: { imports } })
+    return await figureOf(user, 'Throttled') > 12 // this test and the last send at most 10 requests per second
+  })
 })
 
 test('without a quorum, the recovery point is unknown, not absent', async (t) => {

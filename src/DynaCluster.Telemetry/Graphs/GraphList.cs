@@ -10,6 +10,9 @@ public static class GraphList
     private const string Scope = "job=\"$job\", instance=~\"$instance\"";
     private const string Node = "instance";
 
+    /// <summary>An event that has never occurred has no series, and is drawn as 0.</summary>
+    private static string OrZero => $" or 0 * sum by ({Node}) ({Ready}{{{Scope}}})";
+
     public static IReadOnlyList<(string Title, IReadOnlyList<GraphDefinition> Graphs)> Sections { get; } =
     [
         ("Requests",
@@ -20,6 +23,11 @@ public static class GraphList
             OfOutcome("Rejected requests (4xx)", RequestLabels.Refused),
             OfOutcome("Throttled requests", RequestLabels.Throttled),
             OfOutcome("Failed requests (5xx)", RequestLabels.Failed),
+            new("Throttled requests and items of batches", "/s", ThrottledRequests,
+                RateOf(ThrottledRequests.ToString(), "", Node) + OrZero, Node)
+            {
+                AtNode = static interval => interval.RateOfRare(ThrottledRequests),
+            },
         ]),
         ("Cluster",
         [
@@ -83,11 +91,9 @@ public static class GraphList
         ];
     }
 
-    /// <summary>An outcome that never came about has no series: it is drawn as 0.</summary>
     private static GraphDefinition OfOutcome(string title, string outcome) => new(
         title, "/s", Requests,
-        RateOf($"{Requests}_count", $", outcome=\"{outcome}\"", Node) + $" or 0 * sum by ({Node}) ({Ready}{{{Scope}}})",
-        Node)
+        RateOf($"{Requests}_count", $", outcome=\"{outcome}\"", Node) + OrZero, Node)
     {
         AtNode = interval => interval.ErrorsOf(outcome) / interval.Seconds,
     };

@@ -51,4 +51,11 @@ public sealed class MetricInterval
     /// <summary>For each second, over all its series.</summary>
     internal double RateOf(MetricDefinition counter)
         => (ValuesOf(counter).Sum() - _observedBefore.GetValueOrDefault(counter.Name, [double.NaN]).Sum()) / Seconds;
+
+    /// <summary>For a counter whose series begin with their first event, and end with their table.</summary>
+    internal double RateOfRare(MetricDefinition counter)
+    {
+        double now = _observed.GetValueOrDefault(counter.Name, []).Sum();
+        return Math.Max(0, now - _observedBefore.GetValueOrDefault(counter.Name, []).Sum()) / Seconds;
+    }
 }

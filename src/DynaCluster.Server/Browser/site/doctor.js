@@ -10,7 +10,7 @@ import { clock, countOf } from './text.js'
 
 const LINKS_MAX = 5, PROBLEMS_SHOWN = 3
 /** The tab of a table on which its finding is resolved. @type {Record<string, string>} */
-const TABS = { 'unprotected-table': 'backups' }
+const TABS = { backups: 'backups', 'unprotected-table': 'backups' }
 /** The page for a finding that names no node or table. @type {Record<string, string[]>} */
 const PAGES = {
   'application-users': ['#/access', 'Access'], backups: ['#/tables', 'Tables'],
@@ -26,7 +26,7 @@ function linksOf({ Check, Nodes = [], Tables = [] }) {
   const links = [
     ...Nodes.slice(0, LINKS_MAX).map((id) => [nodeLink(id), `node ${nodeLabel(id)}`]),
     ...Tables.slice(0, LINKS_MAX).map((name) => [`#/tables/${name}/${TABS[Check] ?? 'settings'}`, name]),
-    ...PAGES[Check] ? [PAGES[Check]] : [],
+    ...PAGES[Check] && Tables.length === 0 ? [PAGES[Check]] : [],
   ]
   return html`${links.map(([href, text], i) => html`${i > 0 ? ', ' : ' '}<a href=${href}>${text}</a>`)}
     ${hidden > 0 && ` and ${hidden} more`}`
@@ -46,13 +46,18 @@ async function examine() {
 }
 
 /** The audit log records each examination, so it is repeated only when the cluster's state changes.
- * @param {{ status: ClusterStatus, nodes: import('./status.js').NodeSummary[] }} props */
-export function Doctor({ status, nodes }) {
-  const answer = useAnswer(examine,
-    [status.complete, status.writable, nodes.map((one) => one.tone + one.version).join()])
+ * @param {{ status: ClusterStatus, nodes: import('./status.js').NodeSummary[], archive?: ArchiveStatus }} props */
+export function Doctor({ status, nodes, archive }) {
+  const tables = archive?.tables ?? [], stale = tables.filter((table) => table.isStale)
+  const endangered = (stale.length > 0 ? stale : tables).map((table) => table.tableName)
+  const answer = useAnswer(examine, [
+    status.complete, status.writable, nodes.map((one) => one.tone + one.version).join(),
+    Boolean(archive?.problem), stale.length > 0,
+  ])
   const at = answer.value?.at, troubled = nodes.filter((node) => node.tone !== 'good').map((node) => node.id)
   const findings = (answer.value?.findings ?? [])
     .map((one) => one.Check === 'replicas' ? { ...one, Nodes: troubled } : one)
+    .map((one) => one.Check === 'backups' ? { ...one, Tables: endangered } : one)
     .map((one) => OF_ALL_NODES.includes(one.Check) ? { ...one, Nodes: nodes.map((node) => node.id) } : one)
   const problems = findings.filter((one) => !one.IsAdvice), advice = findings.filter((one) => one.IsAdvice)
   const rest = [...problems.slice(PROBLEMS_SHOWN), ...advice]

@@ -9,7 +9,7 @@ import { Ring } from './ring.js'
 import { groupName, nodeLabel, nodesOf, readStatus } from './status.js'
 import { Tasks } from './tasks.js'
 import { clock, count } from './text.js'
-import { Vitals } from './vitals.js'
+import { Vitals, useArchiveStatus } from './vitals.js'
 
 const BEHIND_MS = 10_000
 
@@ -52,6 +52,7 @@ async function survey() {
 
 export function Overview() {
   const answer = useAnswer(survey, [], 2000)
+  const archive = useArchiveStatus()
   if (!answer.value) return html`<${Pending} answer=${answer} />`
   const { status, nodes, regions, strongTables, seesRegions, at } = answer.value
   const groups = () => html`<${Grid} label="Groups"
@@ -63,9 +64,9 @@ export function Overview() {
     ${answer.error && html`<p class="notice warn">
       This page shows the state at ${clock(at)}. You can also open it on the other nodes listed below.
     </p>`}
-    <${Vitals} nodes=${nodes} />
+    <${Vitals} ...${{ nodes, archive }} />
     <${ClusterMap} name=${status.region} nodes=${nodes} regions=${regions} />
-    <${Doctor} ...${{ status, nodes }} />
+    <${Doctor} ...${{ status, nodes }} archive=${archive.value} />
     <${Grid} label="Regions" head=${['Region', 'State', 'Pending changes']}
       empty=${!seesRegions && 'To see other regions, open this page on a node that has the replicator role.'}
       rows=${regions.map(({ name, state, problem, pending }) =>

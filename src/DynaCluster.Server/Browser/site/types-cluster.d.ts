@@ -40,6 +40,7 @@ type StrongTableReport = {
   mirrors: { region: string, state: string, lagMs: Int64 }[],
 }
 type ArchiveStatus = {
+  problem: string,
   tables: {
     tableName: string, recoveryPeriodDays: number, latestMs: Int64, isStale: boolean,
     schedule?: { intervalMs: Int64, keep: number, lastAtMs: Int64, firstAtMs: Int64, isIncremental: boolean },

@@ -53,8 +53,10 @@ const REQUESTS = {
     return { value: `${figure(failed)}/s`, tone: failed > 0 ? 'bad' : undefined, link: BY_ERRORS, note }
   },
   Throttled(nodes) {
-    const rate = rateOf(nodes, 'Throttled requests')
-    const note = 'by capacity limits or overload'
+    // A batch that is partly throttled succeeds, so only the second series has it. Older nodes have only the first.
+    const rate = sum(nodes.map((node) =>
+      Math.max(rateOf([node], 'Throttled requests'), rateOf([node], 'Throttled requests and items of batches'))))
+    const note = 'requests or items of batches, by capacity limits or overload'
     return { value: `${figure(rate)}/s`, tone: rate > 0 ? 'warn' : undefined, link: BY_ERRORS, note }
   },
 }
@@ -66,23 +68,26 @@ function versionOf(nodes) {
   const [[version, [first]]] = alike, level = Math.min(...nodes.map((node) => node.level))
   const link = nodeLink(first.id)
   if (alike.length === 1) return { value: version.split('+')[0], link, note: `feature level ${level}` }
-  const note = alike.map(([one, some]) => `${one} on node ${some.map(({ id }) => nodeLabel(id)).join(', ')}`).join('; ')
+  const note = alike.map(([one, some]) =>
+    `${one.replace(/(\+\w{8})\w+/, '$1')} on node ${some.map(({ id }) => nodeLabel(id)).join(', ')}`).join('; ')
   return { value: `${alike.length} versions`, tone: 'warn', link, note }
 }
 
-/** The table that the archive restores to the oldest time. @type {(archive: ArchiveStatus) => Reading} */
-function recoveryOf({ tables }) {
+/** The table that the archive restores to the oldest time. Overdue tables come first, because a daily backup is usually
+ * older than a journal that has stopped. @type {(archive: ArchiveStatus) => Reading} */
+function recoveryOf({ tables, problem }) {
   const [oldest] = tables.map((table) =>
     ({ ...table, ms: Number(table.recoveryPeriodDays > 0 ? table.latestMs : table.schedule?.lastAtMs) }))
-    .sort((a, b) => a.ms - b.ms)
+    .sort((a, b) => Number(b.isStale) - Number(a.isStale) || a.ms - b.ms)
   if (!oldest) return { value: 'None', tone: 'warn', link: '#/tables', note: 'no table is protected' }
-  const { tableName, ms, recoveryPeriodDays, isStale } = oldest
+  const { tableName, ms, recoveryPeriodDays, isStale } = oldest, stale = tables.filter((table) => table.isStale).length
   return {
     value: ms ? duration(serverNow() - ms) : isStale ? 'Unknown' : 'None yet', // only a group's leader knows it
-    tone: tables.some((table) => table.isStale) ? 'bad' : ms ? undefined : 'warn',
+    tone: isStale || problem ? 'bad' : ms ? undefined : 'warn',
     link: `#/tables/${tableName}/backups`,
     note: `${tableName}${recoveryPeriodDays > 0 ? '' : ' (start of its last backup)'}, the oldest of `
-      + countOf(tables.length, 'protected table'),
+      + (isStale ? countOf(stale, 'overdue table') : countOf(tables.length, 'protected table'))
+      + (problem ? `. ${problem}` : ''),
   }
 }
 
@@ -98,10 +103,11 @@ const tile = (title, { value, tone, link, note }) => html`<section class="tile" 
   <p class="quiet">${note}</p>
 </section>`
 
-/** @param {{ nodes: NodeSummary[] }} props */
-export function Vitals({ nodes }) {
+export const useArchiveStatus = () => useAnswer(() => cluster('ArchiveStatus'), [], POLL_MS)
+
+/** @param {{ nodes: NodeSummary[], archive: Answer<ArchiveStatus> }} props */
+export function Vitals({ nodes, archive }) {
   const metrics = useAnswer(() => cluster('MetricHistory'), [], POLL_MS)
-  const archive = useAnswer(() => cluster('ArchiveStatus'), [], POLL_MS)
   return html`<div class="tiles">
     ${Object.entries(REQUESTS).map(([title, read]) => tile(title, readingOf(metrics, 'MetricHistory', (history) =>
       history.nodes.some((node) => node.timesMs.length > 0) ? read(history.nodes)
