@@ -25,7 +25,13 @@ test('the last hour counts requests where they came in, under names that /metric
   await until(async () => (await counts('Writes')).every((writes) => Math.abs(writes - 100) < 25))
   await until(async () => (await counts('Rejected requests (4xx)')).some(Boolean))
   assert.equal((await counts('Reads')).filter(Boolean).length, 2)
+  await server.table('throttled', { id: 'S' }) // that counter appears with its first event
+  const { TableArn: ResourceArn } = (await server.call('DescribeTable', { TableName: 'throttled' })).Table
+  await server.call('TagResource', { ResourceArn, Tags: [{ Key: 'dynacluster:refuse-every', Value: '1' }] })
+  const read = { TableName: 'throttled', Key: { id: { S: 'a' } } }
+  await until(async () => (await server.post('DynamoDB_20120810.GetItem', read)).status === 400)
   const metrics = await (await fetch('http://127.0.0.1:15711/metrics')).text()
+  await server.call('DeleteTable', { TableName: 'throttled' })
   for (const { metric } of (await ask('MetricHistory')).nodes[0].series) {
     // Only a leader's node has the first two, only one with TLS the third: ./dev monitoring looks for them.
     assert.ok(metrics.includes(metric) || /index|replication|certificate/.test(metric), metric)
@@ -121,7 +127,9 @@ test('nodes are killed while one looks', async (t) => {
     assert.match(await user.field('Cluster health').innerText(), /1 of 3 nodes unreachable/)
   }
   await dyna('lab', 'start', '3', '--region', 'us-east-1', '--server', program)
-  await user.sees('All 3 nodes are up')
+  await user.sees('All 3 nodes are up: each group has 3 replicas and tolerates a node failure.')
+  // While the node catches up, this finding also begins with "All 3 nodes are up".
+  await user.page.locator('.doctor strong', { hasText: /^replicas$/ }).waitFor({ state: 'detached' })
   await dyna('lab', 'kill', '1', '--region', 'us-east-1')
   await user.sees('127.0.0.1:15411 is not responding')
   assert.equal(await user.page.getByText('All 3 nodes are up').count(), 0)
