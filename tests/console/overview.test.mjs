@@ -109,6 +109,8 @@ test('throttling is shown, and its link leads to the table', async (t) => {
     await server.post('DynamoDB_20120810.GetItem', { TableName: 'drafts', Key: { id: { S: 'a' } } })
     return await figureOf(user, 'Throttled') > 0
   })
+  const failing = { TableName: 'orders', Item: { id: { S: 'new' } }, ConditionExpression: 'attribute_exists(id)' }
+  for (let i = 0; i < 300; i++) await server.post('DynamoDB_20120810.PutItem', failing) // more than were throttled
   await user.use(region(user, 'Throttled').getByRole('link'))
   await user.page.locator('tbody tr').first().getByText('drafts').waitFor()
 })

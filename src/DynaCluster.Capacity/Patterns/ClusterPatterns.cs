@@ -1,3 +1,4 @@
+using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 
@@ -57,6 +58,8 @@ internal sealed class ClusterPatterns
             PatternOrder.Time => one.TotalMicroseconds,
             PatternOrder.Errors => one.Errors.Values.Sum(),
             PatternOrder.Discarded => one.ItemsRead - one.ItemsReturned,
+            PatternOrder.Throttled => one.Errors.Where(static error => ApiErrors.IsThrottling(error.Key))
+                .Sum(static error => error.Value),
             _ => one.ReadUnits + one.WriteUnits,
         })
         .ThenByDescending(static one => one.Requests).ThenBy(static one => one.FirstMs).Take(limit)

@@ -21,8 +21,8 @@ internal sealed class PatternsCommand(CliContext context)
 
     private readonly Option<PatternOrder?> _sort = new("--sort")
     {
-        Description = "List the patterns with the most units, requests, time, errors or discarded items first. "
-            + "Default: units.",
+        Description = "List the patterns with the most units, requests, time, errors, throttled requests or "
+            + "discarded items first. Default: units.",
         HelpName = "ORDER",
         CustomParser = static result => Arguments.Choose<PatternOrder>(result, "--sort"),
     };

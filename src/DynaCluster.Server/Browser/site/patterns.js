@@ -19,7 +19,7 @@ const COLUMNS = [
 /** The names in PatternOrder. */
 const ORDERS = new Map([
   ['units', 'Capacity units'], ['requests', 'Requests'], ['time', 'Total time'], ['errors', 'Errors'],
-  ['discarded', 'Items read but not returned'],
+  ['throttled', 'Throttled requests'], ['discarded', 'Items read but not returned'],
 ])
 
 /** The reasons for which the report is incomplete. @param {AccessPatterns} report */

@@ -11,7 +11,7 @@ import { countOf, duration, figure } from './text.js'
 const POLL_MS = 10_000
 const POINTS = 6 // a minute
 const KINDS = [['Reads', 'Read'], ['Writes', 'Write'], ['PartiQL requests', 'PartiQL']]
-const BY_ERRORS = '#/patterns?order=errors'
+const BY_ERRORS = '#/patterns?order=errors', BY_THROTTLING = '#/patterns?order=throttled'
 
 /** @type {(node: NodeHistory, title: string) => number[]} */
 const lastMinute = ({ series }, title) =>
@@ -57,7 +57,7 @@ const REQUESTS = {
     const rate = sum(nodes.map((node) =>
       Math.max(rateOf([node], 'Throttled requests'), rateOf([node], 'Throttled requests and items of batches'))))
     const note = 'requests or items of batches, by capacity limits or overload'
-    return { value: `${figure(rate)}/s`, tone: rate > 0 ? 'warn' : undefined, link: BY_ERRORS, note }
+    return { value: `${figure(rate)}/s`, tone: rate > 0 ? 'warn' : undefined, link: BY_THROTTLING, note }
   },
 }
 

@@ -292,6 +292,22 @@ public sealed class PatternTests
         Assert.InRange(pattern.P99Microseconds, 990_000, 1_237_500);
     }
 
+    [Theory]
+    [InlineData(PatternOrder.Errors, "ValidationException")]
+    [InlineData(PatternOrder.Throttled, "ThrottlingException")]
+    public async Task Other_errors_do_not_count_in_the_order_by_throttling(PatternOrder order, string first)
+    {
+        void Fail(PatternKind kind, string type) => _nodes[0].Patterns.Record(
+            MeteredOperation.ExecuteStatement, new RequestPart(kind, Table),
+            new RequestEnd(new ApiError(type, 400, "It failed."), _time.GetTimestamp(), 1));
+        Fail(PatternKind.Get, "ThrottlingException");
+        Fail(PatternKind.Put, "ValidationException");
+        Fail(PatternKind.Put, "ValidationException");
+
+        AccessPattern pattern = Assert.Single((await ObserveAsync()).Top(order, 1, _catalog.View.Current));
+        Assert.Equal(first, Assert.Single(pattern.Errors).Key);
+    }
+
     [Fact]
     public void Only_the_latest_requests_are_listed_and_long_messages_are_cut()
     {
