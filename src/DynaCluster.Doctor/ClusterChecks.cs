@@ -111,9 +111,9 @@ internal sealed class ClusterChecks(ClusterFacts facts, TimeProvider time)
         ? new("versions", $"The nodes run different versions: {versions}.", "Finish the upgrade, one node at a time.")
         : null;
 
-    /// <summary>Other roles have a use for other options, so only nodes with the same roles are compared.</summary>
+    /// <summary>Other roles and versions have other options, so only nodes that agree in both are compared.</summary>
     private IEnumerable<Finding> Options() =>
-        from alike in facts.Nodes.GroupBy(static node => SettingOf(node, "roles"))
+        from alike in facts.Nodes.GroupBy(static node => (SettingOf(node, "roles"), node.Version))
         from option in alike.SelectMany(static node => node.Settings.Keys).Except(s_ownOptions).Order()
         let values = Differences(alike.Select(node
             => (node.Node, option == "log-level" ? node.LogLevel : node.Settings.GetValueOrDefault(option, "unset"))))

@@ -28,4 +28,18 @@ public sealed class ClusterChecksTests
 
         Assert.Equal(isReported, findings.Any(static finding => finding?.Check == "uneven-zones"));
     }
+
+    [Theory]
+    [InlineData("0.2.0", true)]
+    [InlineData("0.1.0", false)]
+    public void An_option_is_compared_only_between_nodes_of_one_version(string version, bool isReported)
+    {
+        ClusterFacts facts = new(new(), new());
+        facts.Inspection.Nodes.Add(new NodeInspection { Node = 1, Version = "0.2.0", Settings = { ["new"] = "on" } });
+        facts.Inspection.Nodes.Add(new NodeInspection { Node = 2, Version = version });
+
+        IEnumerable<Finding?> findings = new ClusterChecks(facts, TimeProvider.System).All();
+
+        Assert.Equal(isReported, findings.Any(static finding => finding?.Check == "options"));
+    }
 }
