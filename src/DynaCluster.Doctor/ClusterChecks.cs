@@ -26,8 +26,8 @@ internal sealed class ClusterChecks(ClusterFacts facts, TimeProvider time)
 
     public IEnumerable<Finding?> All() =>
     [
-        .. Unreachable(), Replicas(), Zones(), UnevenZones(), Spare(), Versions(), .. Options(), .. SharedHardware(),
-        Clocks(), Encryption(), .. OpenRoles(), .. IsStretch ? [] : Data(),
+        .. Unreachable(), Replicas(), .. IsStretch ? [] : Backups(), Zones(), UnevenZones(), Spare(), Versions(),
+        .. Options(), .. SharedHardware(), Clocks(), Encryption(), .. OpenRoles(), .. IsStretch ? [] : Data(),
     ];
 
     private static Finding? When(bool isSo, string check, string problem, string remedy)
@@ -165,10 +165,11 @@ internal sealed class ClusterChecks(ClusterFacts facts, TimeProvider time)
         "The disks or the archive have plaintext, and a plain archive cannot restore users and access keys.",
         "Start all nodes with --master-key from `dyna encryption keygen`, and see `dyna encryption status`.");
 
+    private IEnumerable<Finding> Backups() => facts.BackupProblems.Select(static problem
+        => new Finding("backups", problem, "Run `dyna backup status`, which shows the details."));
+
     private IEnumerable<Finding?> Data() =>
     [
-        .. facts.BackupProblems.Select(static problem
-            => new Finding("backups", problem, "Run `dyna backup status`, which shows the details.")),
         When(
             !facts.Inspection.ProtectsNewTables, "default-protection",
             "New tables get neither point-in-time recovery nor backups.", "Run `dyna backup defaults --on`."),

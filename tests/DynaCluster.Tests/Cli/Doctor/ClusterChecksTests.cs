@@ -42,4 +42,14 @@ public sealed class ClusterChecksTests
 
         Assert.Equal(isReported, findings.Any(static finding => finding?.Check == "options"));
     }
+
+    [Fact]
+    public void A_failing_archive_comes_before_the_problems_of_the_configuration()
+    {
+        ClusterFacts facts = new(new(), new()) { BackupProblems = ["The archive is full."] };
+
+        List<string> checks = [.. facts.Examine(TimeProvider.System).Select(static finding => finding.Check)];
+
+        Assert.InRange(checks.IndexOf("backups"), 0, checks.IndexOf("encryption"));
+    }
 }
