@@ -64,7 +64,7 @@ internal sealed partial class AlertJudge : IAsyncDisposable
                 where !caused.Contains(alert.Name)
                 let condition = Window.Replace(alert.Condition, window)
                 select $"""label_replace(({condition}), "alert", "{alert.Name}", "", "")"""));
-            return firing is [] ? null : $"Alerts fire without a cause: {string.Join(", ", firing)}";
+            return firing is [] ? null : $"These alerts have not cleared: {string.Join(", ", firing)}";
         });
         _judged = begun;
     }

@@ -26,6 +26,6 @@ public sealed class AlertJudgeTests
 
         await judge.JudgeAsync(["NodeNotReady"]);
         ViolationException violation = await Assert.ThrowsAsync<ViolationException>(() => judge.JudgeAsync([]));
-        Assert.Matches("Alerts fire without a cause: .*NodeNotReady", violation.Message);
+        Assert.Matches("These alerts have not cleared: .*NodeNotReady", violation.Message);
     }
 }
