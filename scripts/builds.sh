@@ -193,7 +193,7 @@ former_server() {
     mkdir -p artifacts/builds
     source=$(mktemp -d artifacts/builds/source-XXXXXX)
     git archive "$commit" | tar -x -C "$source" && cp scripts/former.targets "$source/Directory.Build.targets" &&
-      compile_former "$source/src/DynaCluster.Server" "$source/built" "$native" >&2 &&
+      SourceRevisionId=$commit compile_former "$source/src/DynaCluster.Server" "$source/built" "$native" >&2 &&
       mv "$source/built" "$folder" || status=1
     rm -rf "$source"
     [ "$status" -eq 0 ] || return "$status"
