@@ -10,6 +10,7 @@ namespace DynaCluster.Cluster.Tests.Replication;
 public sealed class RegionServer(string name, params string[] options) : IAsyncDisposable
 {
     private readonly TemporaryFolder _folder = new();
+    private readonly List<AmazonDynamoDBClient> _clients = []; // a writer may still hold the one from before a restart
     private ServerProcess? _server;
 
     public string Name => name;
@@ -25,8 +26,7 @@ public sealed class RegionServer(string name, params string[] options) : IAsyncD
     {
         _server = await ServerProcess.StartAsync(
             _folder.Path, ["--region", name, "--groups", "4", "--disk-reserve", "0", .. options]);
-        Client?.Dispose();
-        Client = Clients.Create(_server.Endpoint);
+        _clients.Add(Client = Clients.Create(_server.Endpoint));
     }
 
     /// <summary>kill -9.</summary>
@@ -49,7 +49,7 @@ public sealed class RegionServer(string name, params string[] options) : IAsyncD
 
     public async ValueTask DisposeAsync()
     {
-        Client?.Dispose();
+        _clients.ForEach(static client => client.Dispose());
         if (_server is { } server)
         {
             await server.DisposeAsync();
