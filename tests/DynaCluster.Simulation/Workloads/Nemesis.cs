@@ -21,6 +21,10 @@ public sealed class Nemesis
     /// abandoned transaction would block the clients forever.</summary>
     private const int LonelyStrikesBeforeRest = 200;
 
+    /// <summary>Slow disks can follow each other for minutes, and a slow sync outlasts both its strike and a short
+    /// rest. After this time, a single node therefore gets a rest that is longer than any sync.</summary>
+    private static readonly TimeSpan s_lonelyTimeBeforeLongRest = TimeSpan.FromSeconds(100);
+
     /// <summary>In some runs it strikes seldom, so that what others do lasts.</summary>
     private static readonly int[] s_paces = [1, 1, 2, 5];
 
@@ -63,9 +67,16 @@ public sealed class Nemesis
 
     public async Task RunAsync()
     {
+        long rested = _world.Now;
         for (int strike = 1; !_ending; strike++)
         {
-            if (IsAlone && strike % LonelyStrikesBeforeRest == 0)
+            if (IsAlone && _world.Now - rested > s_lonelyTimeBeforeLongRest.Ticks)
+            {
+                TimeSpan rest = TimeSpan.FromMilliseconds(SyncDelayMillisecondsMax) + Limits.TransactionPatience;
+                await Task.Delay(rest, _world.Time); // virtual: lets the clients make progress
+                rested = _world.Now;
+            }
+            else if (IsAlone && strike % LonelyStrikesBeforeRest == 0)
             {
                 await Task.Delay(Limits.TransactionPatience, _world.Time);
             }
