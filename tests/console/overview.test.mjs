@@ -77,7 +77,7 @@ test('a node that is down is left out of the figures, and the doctor names it', 
 
 test('an overdue table is named before an older backup, and the doctor links to it', async (t) => {
   const user = await visit(t, overview)
-  let isBroken = false
+  let isBroken = false, problem = 'The archive is full.'
   await intercept(user, server, {
     ArchiveStatus(status) {
       const schedule = { lastAtMs: `${Date.now() - 3_600_000}` }
@@ -85,7 +85,7 @@ test('an overdue table is named before an older backup, and the doctor links to 
         { tableName: 'drafts', recoveryPeriodDays: 0, isStale: false, schedule },
         { tableName: 'orders', recoveryPeriodDays: 7, isStale: isBroken, latestMs: `${Date.now() - 600_000}` },
       ]
-      status.problem = isBroken ? 'The archive is full.' : ''
+      status.problem = isBroken ? problem : ''
     },
     ExamineCluster(report) {
       report.Findings = isBroken ? [{ Check: 'backups', Problem: 'Nothing is archived.', Remedy: 'Make room.' }] : []
@@ -95,10 +95,15 @@ test('an overdue table is named before an older backup, and the doctor links to 
   await tile.getByText('drafts (start of its last backup), the oldest of 2 protected tables').waitFor()
   await user.sees('0 problems for production')
   isBroken = true
-  await tile.getByText('orders, the oldest of 1 overdue table. The archive is full.').waitFor()
-  for (const link of [tile.locator('a.bad'), region(user, 'Doctor').getByRole('link')]) {
-    assert.equal(await link.getAttribute('href'), '#/tables/orders/backups')
-  }
+  await tile.getByText('orders, the oldest of 1 overdue table; the archive has a problem').waitFor()
+  const links = region(user, 'Doctor').getByRole('link')
+  assert.equal(await links.first().getAttribute('href'), '#/tables/orders/backups')
+  assert.deepEqual(await links.allTextContents(), ['orders', 'drafts'])
+  await user.use(tile.locator('a.bad'))
+  await user.page.getByRole('alert').getByText('The archive is full.').waitFor()
+  await user.looks('backups-problem')
+  problem = ''
+  await user.page.getByRole('alert').getByText('The recent changes of orders are not known').waitFor()
 })
 
 test('throttling is shown, and its link leads to the table', async (t) => {

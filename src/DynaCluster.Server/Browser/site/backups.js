@@ -1,6 +1,6 @@
 // A table's point-in-time recovery and backups, and restoring them into a new table.
 import { html, useState } from './library.js'
-import { cluster, dynamo } from './api.js'
+import { dynamo } from './api.js'
 import { DialogButton } from './dialog.js'
 import { Choice, Field } from './forms.js'
 import { useAnswer } from './hooks.js'
@@ -8,6 +8,7 @@ import { ZONE, localTime } from './local-time.js'
 import { Grid, Pending, PendingOrDenied, Problem } from './parts.js'
 import { useRecovery } from './recovery.js'
 import { NOT_RESTORED, listBackups, useRestores } from './restores.js'
+import { useArchiveStatus } from './status.js'
 import { RECOVERY_DAYS_MAX } from './table-definition.js'
 import { countOf, dateTime, duration, size } from './text.js'
 import { Undo } from './undo.js'
@@ -74,9 +75,17 @@ function PointInTime({ TableName, recovery, restore }) {
   </section>`
 }
 
-/** @param {{ name: string }} props */
-function Schedule({ name }) {
-  const answer = useAnswer(() => cluster('ArchiveStatus'), [], 10_000)
+/** @param {{ name: string, archive: ArchiveStatus }} props */
+function ArchiveProblem({ name, archive: { problem, tables } }) {
+  const isStale = tables.some((table) => table.tableName === name && table.isStale)
+  const text = problem || (isStale && `The recent changes of ${name} are not known to be in the archive.`)
+  return text && html`<p class="notice bad" role="alert">
+    ${`${text}\nFor details, run `}<code>dyna backup status</code>.
+  </p>`
+}
+
+/** @param {{ name: string, answer: Answer<ArchiveStatus> }} props */
+function Schedule({ name, answer }) {
   const schedule = answer.value?.tables.find((one) => one.tableName === name)?.schedule
   const command = html`<code>dyna backup schedule ${name}</code>`
   if (!answer.value) {
@@ -91,8 +100,8 @@ function Schedule({ name }) {
     + `${nextMs ? `at ${dateTime(nextMs)}` : 'now'}. To change this, use `}${command}.</p>`
 }
 
-/** @param {{ table: TableDescription, restore: StartRestore }} props */
-function BackupList({ table, restore }) {
+/** @param {{ table: TableDescription, restore: StartRestore, archive: Answer<ArchiveStatus> }} props */
+function BackupList({ table, restore, archive }) {
   const { TableName, TableId } = table
   const answer = useAnswer(() => listBackups(TableName), [], 2000)
   const [created, setCreated] = useState('')
@@ -132,7 +141,7 @@ function BackupList({ table, restore }) {
   const failure = created && outcome.value === 'DELETED'
     && new Error(`The backup failed or was deleted. To see why, run: dyna backup show ${created.split('/').pop()}`)
   return html`<section><h2>Backups</h2><${Pending} answer=${answer} /><${Problem} error=${failure} />
-    <${Schedule} name=${TableName} />
+    <${Schedule} name=${TableName} answer=${archive} />
     <${DialogButton} look="primary" title="Create backup" verb="Create" act=${create}
       needs=${['dynamodb:CreateBackup', TableName]}>
       <${Field} label="Backup name" name="BackupName" required />
@@ -144,10 +153,11 @@ function BackupList({ table, restore }) {
 
 /** @param {TabProps} props */
 export function Backups({ table, query }) {
-  const recovery = useRecovery(table.TableName)
+  const recovery = useRecovery(table.TableName), archive = useArchiveStatus()
   const { restore, progress } = useRestores()
   return html`${progress}
+    ${archive.value && html`<${ArchiveProblem} name=${table.TableName} archive=${archive.value} />`}
     <${PointInTime} TableName=${table.TableName} ...${{ recovery, restore }} />
-    <${BackupList} table=${table} restore=${restore} />
+    <${BackupList} ...${{ table, restore, archive }} />
     <${Undo} ...${{ table, query, recovery }} />`
 }

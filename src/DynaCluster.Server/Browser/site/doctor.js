@@ -49,7 +49,7 @@ async function examine() {
  * @param {{ status: ClusterStatus, nodes: import('./status.js').NodeSummary[], archive?: ArchiveStatus }} props */
 export function Doctor({ status, nodes, archive }) {
   const tables = archive?.tables ?? [], stale = tables.filter((table) => table.isStale)
-  const endangered = (stale.length > 0 ? stale : tables).map((table) => table.tableName)
+  const endangered = [...new Set([...stale, ...tables])].map((table) => table.tableName)
   const answer = useAnswer(examine, [
     status.complete, status.writable, nodes.map((one) => one.tone + one.version).join(),
     Boolean(archive?.problem), stale.length > 0,

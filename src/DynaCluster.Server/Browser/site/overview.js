@@ -6,10 +6,10 @@ import { useAnswer } from './hooks.js'
 import { ClusterMap } from './map.js'
 import { Folded, Grid, Pending } from './parts.js'
 import { Ring } from './ring.js'
-import { groupName, nodeLabel, nodesOf, readStatus } from './status.js'
+import { groupName, nodeLabel, nodesOf, readStatus, useArchiveStatus } from './status.js'
 import { Tasks } from './tasks.js'
 import { clock, count } from './text.js'
-import { Vitals, useArchiveStatus } from './vitals.js'
+import { Vitals } from './vitals.js'
 
 const BEHIND_MS = 10_000
 

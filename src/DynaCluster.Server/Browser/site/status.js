@@ -1,5 +1,6 @@
 // The state of each node and its replicas, derived from ClusterStatus.
 import { cluster } from './api.js'
+import { useAnswer } from './hooks.js'
 import { clock } from './text.js'
 
 const BEHIND_ENTRIES = 1000 // a healthy follower can have this many in flight
@@ -7,6 +8,7 @@ const FAULTS = ['damaged', 'disputed', 'disk hangs'] // other problems end when 
 
 export const readStatus = () => cluster('ClusterStatus', { utcOffsetMinutes: -new Date().getTimezoneOffset() })
   .then(noteHosts)
+export const useArchiveStatus = () => useAnswer(() => cluster('ArchiveStatus'), [], 10_000)
 
 /** The last word of an enum value, such as "done". @param {string} value */
 export const lastWord = (value) => value.replace(/.*_/, '').toLowerCase()

@@ -87,7 +87,7 @@ function recoveryOf({ tables, problem }) {
     link: `#/tables/${tableName}/backups`,
     note: `${tableName}${recoveryPeriodDays > 0 ? '' : ' (start of its last backup)'}, the oldest of `
       + (isStale ? countOf(stale, 'overdue table') : countOf(tables.length, 'protected table'))
-      + (problem ? `. ${problem}` : ''),
+      + (problem ? '; the archive has a problem' : ''),
   }
 }
 
@@ -102,8 +102,6 @@ const tile = (title, { value, tone, link, note }) => html`<section class="tile" 
   ${link ? html`<a class=${tone} href=${link}>${value}</a>` : html`<strong>${value}</strong>`}
   <p class="quiet">${note}</p>
 </section>`
-
-export const useArchiveStatus = () => useAnswer(() => cluster('ArchiveStatus'), [], POLL_MS)
 
 /** @param {{ nodes: NodeSummary[], archive: Answer<ArchiveStatus> }} props */
 export function Vitals({ nodes, archive }) {
