@@ -14,8 +14,8 @@ internal sealed class AgingCluster : IAsyncDisposable
     public const int BatchSize = 25;
 
     private readonly RunFolder _folder;
-    private readonly HttpClient _http = new();
     private readonly Target _first;
+    private HttpClient _http = new();
 
     private AgingCluster(RunFolder folder, int nodes, int groups, Func<NodeSetup, NodeSetup> adjust)
     {
@@ -109,6 +109,13 @@ internal sealed class AgingCluster : IAsyncDisposable
             return await Admin.ArchiveStatusAsync(CancellationToken.None) is { OpenJobs.Count: 0 } status
                 && status.Tables.All(static table => table.Window?.CopiedAtMs > 0);
         });
+
+    /// <summary>Makes later requests use new connections. No request may be in progress.</summary>
+    public void Reconnect()
+    {
+        _http.Dispose();
+        _http = new();
+    }
 
     public async Task<JsonElement> CallAsync(string operation, object request)
         => JsonElement.Parse(await Dataset.SendAsync(_http, _first, operation, JsonSerializer.Serialize(request)));

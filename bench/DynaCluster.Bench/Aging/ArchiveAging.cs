@@ -37,6 +37,7 @@ internal static class ArchiveAging
         {
             await Task.WhenAll(Enumerable.Range(0, Tables / 2).Select(
                 n => cluster.WriteAsync($"table{n}", [AgingCluster.Put("key", 0, 100)])));
+            cluster.Reconnect(); // after the step, the node closes the old connections as idle, at an unknown moment
             clock.Step(TimeSpan.FromHours(1));
             await Task.Delay(2 * s_quiet); // the node's timers notice the new time when the next one wakes
             await BackupRequests.WaitUntilAsync("the archive is quiet", () => Task.FromResult(
