@@ -10,7 +10,7 @@ public sealed class TemporaryFolder : IDisposable
     public void Dispose() => Directory.Delete(Path, recursive: true);
 
     /// <summary>All files as a crash right now would leave them (page cache included), but for those that only
-    /// lock a folder.</summary>
+    /// lock a folder. Nothing may write to them meanwhile.</summary>
     public static void Copy(string from, string to)
     {
         foreach (string file in Directory.EnumerateFiles(from, "*", SearchOption.AllDirectories)

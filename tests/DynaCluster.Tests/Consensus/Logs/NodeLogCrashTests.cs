@@ -8,8 +8,10 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DynaCluster.Tests.Consensus.Logs;
 
-/// <summary>Five groups over one node log on RocksDB, writing all at once, whose files a crash leaves as they
-/// are.</summary>
+/// <summary>
+/// Five groups write to one node log, and a copy of its files stands for a crash. <see cref="SegmentLogModelTests"/>
+/// covers crashes within a write.
+/// </summary>
 public sealed class NodeLogCrashTests
 {
     private const int Groups = 5;
@@ -33,7 +35,7 @@ public sealed class NodeLogCrashTests
     private static async Task LiveAndCrashAsync(
         string folder, string crashed, Dictionary<(uint Group, long Index), long> acknowledged, Random random)
     {
-        using SegmentLogStore store = SegmentLogStore.Open(Path.Combine(folder, "log"));
+        using PausableLogStore store = new(SegmentLogStore.Open(Path.Combine(folder, "log")));
         NodeLog node = new(store, (message, cause) => throw new InvalidOperationException(message, cause));
         using NodeLogThread thread = new(node);
         List<Writer> writers = [];
@@ -52,15 +54,20 @@ public sealed class NodeLogCrashTests
         Task[] writing = [.. writers.Select(w => w.WriteAsync(acknowledged, enough, stop.Token))];
         await enough.Task;
         KeyValuePair<(uint Group, long Index), long>[] told;
-        lock (acknowledged)
+
+        // A copy that overlaps two commits can have the second without the first, which no crash leaves behind.
+        lock (store.Writing)
         {
-            told = [.. acknowledged];
+            TemporaryFolder.Copy(Path.Combine(folder, "log"), Path.Combine(crashed, "log"));
+            lock (acknowledged)
+            {
+                told = [.. acknowledged];
+            }
         }
 
-        TemporaryFolder.Copy(Path.Combine(folder, "log"), Path.Combine(crashed, "log"));
         await stop.CancelAsync();
         await Task.WhenAll(writing);
-        acknowledged.Clear(); // what was acknowledged after the copy began need not be in it
+        acknowledged.Clear(); // what was acknowledged after the copy is not in it
         foreach (((uint Group, long Index) place, long value) in told)
         {
             acknowledged[place] = value;
