@@ -67,7 +67,7 @@ public sealed class NodeLogCrashTests
 
         await stop.CancelAsync();
         await Task.WhenAll(writing);
-        acknowledged.Clear(); // what was acknowledged after the copy is not in it
+        acknowledged.Clear(); // what was acknowledged after the copy need not be in it
         foreach (((uint Group, long Index) place, long value) in told)
         {
             acknowledged[place] = value;
