@@ -17,7 +17,13 @@ public sealed class PublicApiTests
         string root = Repository.Instance.Root;
         string file = Path.Combine(
             root, "tests/DynaCluster.Tests/Architecture/PublicApi", assembly.GetName().Name + ".txt");
-        string surface = assembly.GeneratePublicApi(new ApiGeneratorOptions { IncludeAssemblyAttributes = false });
+        string surface = assembly.GeneratePublicApi(new ApiGeneratorOptions
+        {
+            IncludeAssemblyAttributes = false,
+
+            // It names a generated type, whose number changes with every private member.
+            ExcludeAttributes = ["System.Runtime.CompilerServices.AsyncIteratorStateMachineAttribute"],
+        });
         string written = File.Exists(file) ? File.ReadAllText(file) : "";
         if (surface.Trim() != written.Trim())
         {
