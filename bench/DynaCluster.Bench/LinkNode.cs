@@ -23,7 +23,7 @@ internal sealed class LinkNode(int bodyBytes, int callers, int seconds)
     {
         Guid cluster = new(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11);
         await using PeerLinks links =
-            new(cluster, 1, TimeProvider.System, NullLogger.Instance) { Runs = PeerRuns.None, IsDirect = tcp };
+            new(cluster, 1, TimeProvider.System, NullLogger.Instance) { IsDirect = tcp };
         for (uint group = 0; group < Groups; group++)
         {
             links.Register(group, 1, new Answerer());

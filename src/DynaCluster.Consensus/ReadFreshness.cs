@@ -33,29 +33,28 @@ public sealed class ReadFreshness(TimeProvider time)
     /// Records the commit index in a heartbeat of the current term's leader, and this replica's applied index.
     /// </summary>
     /// <param name="echo">The <see cref="Stamp"/> that the leader had received when it read its commit index. The index
-    /// is at least as new as that, however long the heartbeat was in transit. It is 0 if the leader has none yet. An
-    /// older leader sends none, and its heartbeat counts from its arrival.</param>
-    public void Heard(long leaderCommit, long applied, long? echo = null)
+    /// is at least as new as that, however long the heartbeat was in transit. It is 0 if the leader has none yet.
+    /// </param>
+    public void Heard(long leaderCommit, long applied, long echo)
     {
         long now = time.GetTimestamp();
-        long asOf = echo ?? now;
         lock (_gate)
         {
             _heardAt = now;
             CheckAwaited(applied);
-            if (echo == 0 || asOf < _startedAt || asOf > now || asOf < _freshAt)
+            if (echo == 0 || echo < _startedAt || echo > now || echo < _freshAt)
             {
                 return; // a stamp outside this range is that of an earlier process, or was overtaken
             }
 
             if (applied >= leaderCommit)
             {
-                (_freshAt, _awaited) = (asOf, null);
+                (_freshAt, _awaited) = (echo, null);
             }
             else
             {
                 // Keep the oldest pending report, because it is applied first. Newer reports are taken after that.
-                _awaited ??= (leaderCommit, asOf);
+                _awaited ??= (leaderCommit, echo);
             }
         }
     }

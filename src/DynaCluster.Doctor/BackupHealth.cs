@@ -8,11 +8,8 @@ public static class BackupHealth
     public const int Unhealthy = 3;
 
     /// <param name="jobs">The jobs of each kind, oldest first.</param>
-    public static List<string> Problems(ArchiveStatusResponse status, IEnumerable<Job> jobs) =>
-    [
-        .. ReportedProblems(status, jobs),
-        .. status.CheckedFiles ? status.MissingFiles : ["This node cannot check the archive's files. Upgrade it."],
-    ];
+    public static List<string> Problems(ArchiveStatusResponse status, IEnumerable<Job> jobs)
+        => [.. ReportedProblems(status, jobs), .. status.MissingFiles];
 
     /// <summary>The problems that are known without looking for the archive's files.</summary>
     public static List<string> ReportedProblems(ArchiveStatusResponse status, IEnumerable<Job> jobs)

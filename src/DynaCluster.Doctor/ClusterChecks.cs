@@ -46,7 +46,7 @@ internal sealed class ClusterChecks(ClusterFacts facts, TimeProvider time)
             "unchecked-node", $"The node was not checked: {node.Silence.TrimEnd('.')}.",
             (node.Silence.Contains("certificate", StringComparison.Ordinal)
                 ? "Give it the cluster's current certificates; see \"Replace the CA\" in docs/how-to/security.md."
-                : "Start or upgrade it, or remove it with `dyna node remove`.") + " Then run `dyna doctor` again.")
+                : "Start it, or remove it with `dyna node remove`.") + " Then run `dyna doctor` again.")
         {
             Nodes = [node.Node],
         };
@@ -107,7 +107,7 @@ internal sealed class ClusterChecks(ClusterFacts facts, TimeProvider time)
     private Finding? Versions() => Differences(
         from node in facts.Status.Nodes
         where node.Alive
-        select (node.Definition.Id, node.Version.Length > 0 ? node.Version : "an older one")) is { } versions
+        select (node.Definition.Id, node.Version)) is { } versions
         ? new("versions", $"The nodes run different versions: {versions}.", "Finish the upgrade, one node at a time.")
         : null;
 

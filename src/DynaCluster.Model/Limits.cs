@@ -64,9 +64,6 @@ public static partial class Limits
 
     public const int DataGroupsMax = 512;
 
-    /// <summary>The limit of a cluster with a node below the feature level for more groups.</summary>
-    public const int DataGroupsOfOlderNodesMax = 128;
-
     /// <summary>The actions of one write or read transaction.</summary>
     public const int TransactionActionsMax = 100;
 

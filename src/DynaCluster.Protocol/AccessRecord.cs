@@ -6,11 +6,6 @@ public sealed partial class AccessRecord
     /// <summary>Precedes the name of a provider in the URL of its issuer.</summary>
     public const string IssuerScheme = "https://";
 
-    /// <summary>Whether versions below <see cref="FeatureLevels.Iam"/> would misread or reject the record.
-    /// </summary>
-    public bool NeedsIamLevel() => Kind == AccessKind.Provider || CreatedAtMs != 0
-        || Path.Length + Description.Length + Versions.Count > 0 || (Kind == AccessKind.Policy && Tags.Count > 0);
-
     /// <summary>The ARN of a user, group, role, stored policy or provider.</summary>
     public string ArnIn(string account) => $"arn:aws:iam::{account}:"
         + (Kind == AccessKind.Provider ? "oidc-provider" : Kind.ToString().ToLowerInvariant())

@@ -5,8 +5,8 @@ public sealed partial class CatalogResponse : IGroupAnswer
     private const string Unavailable = "ServiceUnavailable";
     private const string Failure = "InternalServerError";
 
-    /// <summary>Stored in the separate error fields of catalog.proto. Older versions know only those, and treat an
-    /// empty error_type as success and an empty message as absent.</summary>
+    /// <summary>Stored in the separate error fields of catalog.proto. An empty error_type means success.
+    /// </summary>
     RequestError? IGroupAnswer.Error
     {
         get => ErrorType.Length == 0 ? null : new RequestError

@@ -38,9 +38,6 @@ public sealed partial class Job
     /// <summary>The job has neither ended, nor failed, nor been deleted.</summary>
     public bool IsActive => Phase < JobPhase.Cleaning;
 
-    /// <summary>A version below <see cref="FeatureLevels.BulkPut"/> would run the job wrongly.</summary>
-    public bool NeedsBulkPutLevel => BulkPut is not null || Export?.Filter is not null;
-
     /// <summary>The Unix time from which the job reads changes; 0 if it reads a table as of one time.</summary>
     public long ChangesFromMs => Export?.FromMs ?? Rewind?.FromMs ?? 0;
 }
@@ -48,8 +45,7 @@ public sealed partial class Job
 /// <summary>The details of a backup.</summary>
 public sealed partial class BackupJob
 {
-    /// <summary>The child of a timeline's directory that has the files which backups share. Versions below
-    /// <see cref="FeatureLevels.Incremental"/> delete nothing there.</summary>
+    /// <summary>The child of a timeline's directory that has the files which backups share.</summary>
     public const string FullsName = "fulls";
 
     /// <summary>The backup stores only what differs from an earlier full one.</summary>

@@ -138,15 +138,13 @@ public sealed class PartitionClient
 
     /// <returns>Null if the group rejected the request for another reason.</returns>
     public static Throttle? ThrottleOf(RequestError error)
-        => error.Throttle is { } given ? new Throttle((ThrottleCause)given.Cause, given.Table, given.Index)
-            : ApiErrors.IsThrottling(error.Type) ? new Throttle(ThrottleCause.Overload)
-            : null;
+        => error.Throttle is { } given ? new Throttle((ThrottleCause)given.Cause, given.Table, given.Index) : null;
 
     /// <param name="itemBytes">The size of the item whose condition has failed.</param>
     internal static ApiError RejectionOf(RequestError error, uint itemBytes)
         => new(error.Type, ApiErrors.StatusOf(error.Type), error.Message)
         {
-            Code = ErrorCodes.Of(error.Code, error.Message),
+            Code = (ErrorCode)error.Code,
             Item = error.Item.Memory,
             ItemBytes = itemBytes,
             Throttle = ThrottleOf(error),

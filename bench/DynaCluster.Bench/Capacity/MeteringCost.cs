@@ -73,7 +73,6 @@ internal static class MeteringCost
             Revision = 1,
             Cluster = new ClusterDefinition { Throughput = mode },
             Tables = CatalogTables.Empty.With([], entries),
-            SupportsCapacity = true,
         });
         NodeCapacity node = new(view, TimeProvider.System);
         GetRequest[][] requests =

@@ -40,7 +40,6 @@ internal sealed class LogNode(string folder, int node, int groups, bool tcp)
     {
         await using PeerLinks links = new(s_cluster, (ulong)node, TimeProvider.System, NullLogger.Instance)
         {
-            Runs = PeerRuns.None,
             IsDirect = tcp,
         };
         _links = links;

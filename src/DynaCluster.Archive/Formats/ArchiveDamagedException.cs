@@ -17,7 +17,7 @@ public sealed class ArchiveDamagedException(string message) : Exception(message)
     /// <summary>Throws unless this version understands a file that names this minimum reader.</summary>
     public static void CheckReader(uint minimumReader, string file)
     {
-        if (minimumReader > ArchiveIdentity.IncrementalFormat)
+        if (minimumReader > ArchiveIdentity.Format)
         {
             throw new ArchiveDamagedException(
                 $"The archive file {file} was written by a newer version. Upgrade this node to read it.");

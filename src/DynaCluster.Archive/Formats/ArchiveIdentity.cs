@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
 using DynaCluster.Archive.Stores;
-using DynaCluster.Protocol;
 
 namespace DynaCluster.Archive.Formats;
 
@@ -10,28 +9,14 @@ namespace DynaCluster.Archive.Formats;
 /// a share is mounted.</summary>
 public static partial class ArchiveIdentity
 {
-    /// <summary>The format of the files that need no newer one.</summary>
-    public const uint Format = 1;
-
-    /// <summary>The format of a journal file that lists splits.</summary>
-    public const uint SplitFormat = 2;
-
-    /// <summary>The format of a manifest or catalog file with a vector index, which an older version would restore as
-    /// a GSI (hazard V5).</summary>
-    public const uint VectorFormat = 3;
-
-    /// <summary>The format of a manifest that refers to a full backup, whose items an older version would leave out.
-    /// It is the newest one that this version reads.</summary>
-    public const uint IncrementalFormat = 4;
+    /// <summary>The format and the minimum reader of every file that this version writes. It reads all lower ones.
+    /// </summary>
+    public const uint Format = 4;
 
     public const string FileName = ObjectStores.IdentityFile;
 
     [GeneratedRegex(@"\Adynacluster-archive \d+\r?\nreader (\d{1,9})\r?\nid ([0-9a-f]{16})\r?\n")]
     private static partial Regex Content { get; }
-
-    /// <summary>The format of a file that defines these tables.</summary>
-    public static uint FormatOf(params IEnumerable<TableDefinition?> tables)
-        => tables.Any(static table => table?.VectorIndexes.Any() == true) ? VectorFormat : Format;
 
     /// <returns>0 if the file does not exist.</returns>
     /// <exception cref="ArchiveDamagedException">The file cannot be understood.</exception>

@@ -22,9 +22,7 @@ public static class Manifests
 
     public static Task WriteAsync(IObjectStore store, string file, ArchiveManifest manifest, CancellationToken token)
     {
-        manifest.Format = manifest.MinimumReader = manifest.Backup?.Full is null
-            ? ArchiveIdentity.FormatOf(manifest.Table)
-            : ArchiveIdentity.IncrementalFormat;
+        manifest.Format = manifest.MinimumReader = ArchiveIdentity.Format;
         byte[] json = Encoding.UTF8.GetBytes(JsonFormatter.Default.Format(manifest));
         return store.PutAsync(file, (byte[])[.. PrefixOf(json), .. json, .. Suffix], token);
     }

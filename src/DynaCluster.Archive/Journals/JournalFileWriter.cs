@@ -44,8 +44,7 @@ public sealed class JournalFileWriter(IObjectStore store, JournalName name, Jour
     public Task FinishAsync(CancellationToken token)
     {
         EndSection();
-        header.Format = header.MinimumReader =
-            header.Splits.Count > 0 ? ArchiveIdentity.SplitFormat : ArchiveIdentity.Format;
+        header.Format = header.MinimumReader = ArchiveIdentity.Format;
         return store.PutAsync(
             name.Key, (byte[])[.. Blocks.Encode(header.ToByteArray()), .. _blocks.Flush().Span], token);
     }

@@ -15,13 +15,12 @@ internal sealed class Coordinators(CatalogView catalog, TimeProvider time, Func<
 
     public bool LeadsCatalog => leadershipOf(0) is not null;
 
-    /// <returns>Null if this node does not lead the group, or if an older node makes reports pause. The minutes of
-    /// such a pause are unknown, not idle.</returns>
+    /// <returns>Null if this node does not lead the group.</returns>
     public CapacityCoordinator? Find(uint group)
     {
         lock (_lock)
         {
-            if (!catalog.Current.SupportsCapacity || leadershipOf(group) is not { } leadership)
+            if (leadershipOf(group) is not { } leadership)
             {
                 _groups.Remove(group);
                 return null;

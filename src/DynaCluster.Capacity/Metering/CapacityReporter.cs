@@ -97,12 +97,6 @@ internal sealed class CapacityReporter(TableMeters meters, CapacityContext conte
 
     private async Task<Dictionary<uint, TableGrant>> AskAsync(uint group, IEnumerable<TableReport> reports)
     {
-        if (!context.Catalog.Current.SupportsCapacity) // an older leader would not answer, and nothing is enforced
-        {
-            return reports.ToDictionary(
-                static one => one.Table, static _ => new TableGrant { NextReportMs = int.MaxValue });
-        }
-
         CapacityRequest request = new()
         {
             Group = group,

@@ -201,7 +201,7 @@ public sealed partial class TableMeter
     {
         _routers = Math.Max(1, catalog.Nodes.Values.Count(
             static node => node is { State: NodeState.Active, HttpAddress.Length: > 0 }));
-        _interval = catalog.SupportsCapacity ? CapacityTags.IntervalOf(table) : 0;
+        _interval = CapacityTags.IntervalOf(table);
         if (ReferenceEquals(table, Definition) && Mode == catalog.ModeOf(table) && _resources.Length > 0)
         {
             return;

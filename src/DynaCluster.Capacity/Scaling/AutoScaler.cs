@@ -77,7 +77,7 @@ internal sealed partial class AutoScaler(Coordinators coordinators, CapacityCont
         CapacityCoordinator[] led = [.. coordinators.All];
 
         // A stretch cluster admits no requests, so it knows nothing about the use of its tables.
-        if (!context.Catalog.Current.SupportsCapacity || context.Catalog.Current.Cluster.IsStretch())
+        if (context.Catalog.Current.Cluster.IsStretch())
         {
             return;
         }

@@ -86,7 +86,6 @@ public sealed partial class CapacityService
         });
     }
 
-    /// <param name="report">Null if the node runs an earlier version.</param>
     private static bool IsCounting(PatternReport? report) => report is { IsOff: false };
 
     private static bool IsOfApplication(CatalogSnapshot catalog, string table)

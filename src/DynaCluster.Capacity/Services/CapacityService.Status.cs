@@ -23,10 +23,8 @@ public sealed partial class CapacityService
             return status;
         }
 
-        status.OlderNodes.Add(catalog.Nodes.Values.IdsBelow(FeatureLevels.Capacity));
         TableDefinition? only = catalog.Find(request.Table)?.Definition;
-        Dictionary<(uint, bool), BucketHistory> lastHours =
-            catalog.SupportsCapacity ? await CollectAsync(status, catalog, only, token) : [];
+        Dictionary<(uint, bool), BucketHistory> lastHours = await CollectAsync(status, catalog, only, token);
         BucketStatus BucketOf(CapacityResource resource, bool isWrite)
         {
             BucketStatus bucket =

@@ -27,9 +27,7 @@ public sealed partial class CapacityService : CapacityAdmin.CapacityAdminBase
     public override async Task<SetThroughputModeResponse> SetThroughputMode(
         SetThroughputModeRequest request, ServerCallContext context)
     {
-        // An older leader of the catalog does not know the change.
         ApiError? error = !Enum.IsDefined(request.Mode) ? ApiErrors.Validation("The mode must be off, on or strict.")
-            : !_context.Catalog.Current.SupportsCapacity ? ApiErrors.NodesKnowNoCapacity
             : await _context.ChangeAsync(
                 new CapacityChange { Mode = request.Mode }, context.CancellationToken, context.FindOrigin());
         return new SetThroughputModeResponse { Refusal = RefusalOf(error) };
@@ -143,7 +141,7 @@ public sealed partial class CapacityService : CapacityAdmin.CapacityAdminBase
     private async Task<string> CheckAsync(string table, CancellationToken token)
     {
         await RefreshAsync(token);
-        return !_context.Catalog.Current.SupportsCapacity ? ApiErrors.NodesKnowNoCapacity.Message : MissingTable(table);
+        return MissingTable(table);
     }
 
     private string MissingTable(string table) => table.Length > 0 && _context.Catalog.Current.Find(table) is null

@@ -55,7 +55,7 @@ internal sealed class HoldingSampler(Coordinators coordinators, CapacityContext 
     protected override async Task ActAsync()
     {
         await context.WaitForNextAsync(IntervalMs, 0, Stopping);
-        if (!coordinators.LeadsCatalog || !context.Catalog.Current.SupportsCapacity)
+        if (!coordinators.LeadsCatalog)
         {
             return;
         }

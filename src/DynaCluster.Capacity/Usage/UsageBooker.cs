@@ -111,8 +111,7 @@ internal sealed class UsageBooker(TableMeters meters, CapacityContext context) :
     {
         lock (_lock)
         {
-            bool isSupported = context.Catalog.Current.SupportsCapacity;
-            List<UsageBooking> bookings = [new() { Minutes = { isSupported ? _minutes : [] } }];
+            List<UsageBooking> bookings = [new() { Minutes = { _minutes } }];
             foreach (TableMeter meter in meters.All)
             {
                 if (context.Catalog.Current.Find(meter.Definition.Id) is null)
@@ -124,7 +123,7 @@ internal sealed class UsageBooker(TableMeters meters, CapacityContext context) :
 
                 TableUsage table = new() { Table = meter.Definition.Id, Name = meter.Definition.Name };
                 ResourceUsage[] taken = [.. meter.TakeBookable().Select(TakeUsage).OfType<ResourceUsage>()];
-                bool isBooked = isSupported && TriggerTag.Of(meter.Definition) is null;
+                bool isBooked = TriggerTag.Of(meter.Definition) is null;
                 table.Resources.Add(isBooked ? taken : []); // booked later, it would count as one burst
                 if (bookings[^1].Tables.Sum(static one => one.Resources.Count) >= ResourcesPerBookingMax)
                 {
@@ -150,8 +149,7 @@ internal sealed class UsageBooker(TableMeters meters, CapacityContext context) :
     {
         for (UsageBooking? sent = null; Next(sent) is { } booking; sent = booking)
         {
-            if (!context.Catalog.Current.SupportsCapacity
-                || await context.ChangeAsync(new CapacityChange { Booking = booking }, token) is not null)
+            if (await context.ChangeAsync(new CapacityChange { Booking = booking }, token) is not null)
             {
                 return false;
             }

@@ -218,8 +218,7 @@ internal sealed class BackupCommands(CliContext context)
             }
 
             ArchiveStatusResponse status = await session.Admin.ArchiveStatusAsync(token);
-            IncrementalSchedules.Check(
-                context, status, IncrementalSchedules.Find(status, table), period, isRequested: false);
+            IncrementalSchedules.Check(context, IncrementalSchedules.Find(status, table), period, isRequested: false);
             return status.Problem.Length > 0 && status.Tables.Any(one => one.TableName == table && one.Window is null)
                 ? throw new CliException($"Point-in-time recovery of {table} has not started. {status.Problem}")
                 : action.Print($"Point-in-time recovery of {table} is enabled with a period of {period} d. "
@@ -258,7 +257,7 @@ internal sealed class BackupCommands(CliContext context)
                 ArchiveStatusResponse status = await session.Admin.ArchiveStatusAsync(token);
                 int days = status.Tables.FirstOrDefault(one => one.TableName == table)?.RecoveryPeriodDays ?? 0;
                 schedule.IsIncremental = true;
-                IncrementalSchedules.Check(context, status, schedule, days, isRequested: true);
+                IncrementalSchedules.Check(context, schedule, days, isRequested: true);
             }
             else if (schedule is not null)
             {

@@ -243,8 +243,8 @@ internal sealed partial class ClusterConnector
         throw new AdminException(
             addresses[^1] switch
             {
-                { IsOtherHttp: true } other => $"{other} is an HTTP port of another service or of an older "
-                    + $"DynaCluster. Specify the gRPC port, usually {Endpoint.UsualPort}: --endpoint {Endpoint.Form}",
+                { IsOtherHttp: true } other => $"{other} is an HTTP port of another service. Specify the gRPC "
+                    + $"port of a node, usually {Endpoint.UsualPort}: --endpoint {Endpoint.Form}",
                 { Http: not null } node => $"dyna cannot reach the gRPC port of {node}: {last!.Message} If the ports "
                     + $"are mapped, publish the gRPC port too and specify it: --endpoint {Endpoint.Form}",
                 _ when last!.InnerException is RpcException { StatusCode: StatusCode.Cancelled } // there was one
@@ -329,9 +329,8 @@ internal sealed partial class ClusterConnector
 
     internal static bool IsDeniedByPolicy(AdminException failure)
         => failure.InnerException is RpcException { StatusCode: StatusCode.PermissionDenied } denied
-            && ErrorCodes.Of(
-                uint.TryParse(denied.Trailers.GetValue("dyna-error-code"), out uint code) ? code : 0,
-                denied.Status.Detail) == ErrorCode.NotAuthorized;
+            && uint.TryParse(denied.Trailers.GetValue("dyna-error-code"), out uint code)
+            && (ErrorCode)code == ErrorCode.NotAuthorized;
 
     /// <summary>The credentials and TLS settings for this cluster.</summary>
     public ClientSecurity SecurityOf(ParseResult parsed)

@@ -86,8 +86,8 @@ internal sealed class ConsistentIndexesCommand(CliContext context)
             catch (DynaException e) when (e.Message == ApiErrors.ConsistentIndexRead.Message)
             {
                 throw new CliException(
-                    "The table has the tag, but this server rejects consistent reads of its indexes. Upgrade every "
-                    + "node, and restart it without --hold-level and --strict-validation.", e);
+                    "The table has the tag, but this server rejects consistent reads of its indexes. Restart every "
+                    + "node without --strict-validation.", e);
             }
             catch (DynaException e) when (e.Message == ApiErrors.IndexesNotConsistentYet.Message
                 && context.Time.GetElapsedTime(begun) < s_patience)

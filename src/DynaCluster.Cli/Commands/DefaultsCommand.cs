@@ -53,7 +53,7 @@ internal static class DefaultsCommand
             protection?.Schedule.IsIncremental =
                 parsed.GetValue(incremental) || (protection.Schedule.IsIncremental && !parsed.GetValue(full));
             IncrementalSchedules.Check(
-                context, status, protection?.Schedule, protection?.RecoveryPeriodDays ?? 0,
+                context, protection?.Schedule, protection?.RecoveryPeriodDays ?? 0,
                 isRequested: parsed.GetValue(incremental));
             action.Connector.AnnounceWrites();
             await session.Admin.SetDefaultProtectionAsync(protection, token);

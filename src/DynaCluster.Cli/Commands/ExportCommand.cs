@@ -76,11 +76,6 @@ internal sealed class ExportCommand(CliContext context)
             ArchivePage first = await pages.MoveNextAsync() && pages.Current.Table is not null
                 ? pages.Current
                 : throw new CliException("The server did not send the table's definition.");
-            if (filter is not null && !first.IsFiltered)
-            {
-                throw new CliException("This server cannot filter what it reads from the archive. Upgrade it.");
-            }
-
             long items = 0;
             await WriteWholeAsync(path, async file =>
             {

@@ -1,6 +1,5 @@
 using DynaCluster.Client.Admin;
 using DynaCluster.Model;
-using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Cli.Commands;
@@ -14,10 +13,9 @@ internal static class IncrementalSchedules
     /// <summary>Keeps a schedule from being called incremental if its backups would be full ones.</summary>
     /// <param name="days">The recovery period; 0 without point-in-time recovery.</param>
     /// <param name="isRequested">If false, the setting is only carried over, and a problem is a warning.</param>
-    public static void Check(
-        CliContext context, ArchiveStatusResponse status, BackupSchedule? schedule, int days, bool isRequested)
+    public static void Check(CliContext context, BackupSchedule? schedule, int days, bool isRequested)
     {
-        if (schedule is not { IsIncremental: true } || FindProblem(status, schedule, days) is not { } problem)
+        if (schedule is not { IsIncremental: true } || FindProblem(schedule, days) is not { } problem)
         {
             return;
         }
@@ -45,14 +43,13 @@ internal static class IncrementalSchedules
         }
     }
 
-    private static string? FindProblem(ArchiveStatusResponse status, BackupSchedule schedule, int days)
+    private static string? FindProblem(BackupSchedule schedule, int days)
     {
         // A schedule that keeps several backups continues the one before the last.
         (int intervals, string span) = schedule.Keep > 1 ? (2, "two intervals") : (1, "the interval");
         TimeSpan reach = intervals * TimeSpan.FromMilliseconds(schedule.IntervalMs);
-        return !status.AllowsIncremental ? ApiErrors.NodesLackIncrementalBackups.Message
-            : days == 0
-                ? "Incremental backups need a table with point-in-time recovery. Run `dyna backup protect` first."
+        return days == 0
+            ? "Incremental backups need a table with point-in-time recovery. Run `dyna backup protect` first."
             : reach >= Limits.FullBackupAgeMax || reach >= TimeSpan.FromDays(days)
                 ? $"Backups can be incremental only if the recovery period and {Limits.FullBackupAgeMax.TotalDays} "
                     + $"days are both longer than {span}. Choose a shorter interval or a longer period."

@@ -85,7 +85,7 @@ internal sealed class RewindCommand(CliContext context)
         view.End(rewind.Window);
     }
 
-    /// <summary>The default sample is left out if the caller may not see it, or the server is too old.</summary>
+    /// <summary>The default sample is left out if the caller may not see it.</summary>
     private async Task PreviewAsync(
         ParseResult parsed, BackupSession session, AimedRewind rewind, RewindView view, CancellationToken token)
     {
@@ -93,19 +93,15 @@ internal sealed class RewindCommand(CliContext context)
         {
             await ShowAsync(session, rewind, view, token);
         }
-        catch (AdminException e) when (e.InnerException is RpcException
-        { StatusCode: StatusCode.PermissionDenied or StatusCode.Unimplemented } failure)
+        catch (AdminException e) when (e.InnerException is RpcException { StatusCode: StatusCode.PermissionDenied })
         {
-            bool isDenied = failure.StatusCode == StatusCode.PermissionDenied;
             if (!_aim.IsSampleOptional(parsed))
             {
-                throw new CliException(
-                    isDenied ? $"{e.Message}\nA filter or a sample also needs {HistoryPermissions}." : e.Message, e);
+                throw new CliException($"{e.Message}\nA filter or a sample also needs {HistoryPermissions}.", e);
             }
 
             await ShowAsync(session, new AimedRewind(rewind) { Sample = 0 }, view, token);
-            context.Errors.WriteLine(
-                $"The preview has no sample, because that needs {(isDenied ? HistoryPermissions : "a newer server")}.");
+            context.Errors.WriteLine($"The preview has no sample, because that needs {HistoryPermissions}.");
         }
         catch (AdminException e) when (e.InnerException is RpcException { StatusCode: StatusCode.Unavailable })
         {

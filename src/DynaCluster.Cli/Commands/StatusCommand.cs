@@ -57,10 +57,6 @@ internal sealed class StatusCommand(CliContext context, ClusterConnector connect
             : !safety.IsComplete ? CliExitCodes.Failed
             : CliExitCodes.Done;
 
-    internal static bool IsCapacityPaused(CapacityStatusResponse capacity) => capacity.OlderNodes.Count > 0
-        && (capacity.Mode != ThroughputMode.Off || capacity.Resources.Any(static one
-            => one.Mode != ThroughputMode.Off || (one.Reads.Scaling ?? one.Writes.Scaling) is not null));
-
     private async Task<int> ShowAsync(ParseResult parsed, bool isJson, bool checks, CancellationToken token)
     {
         AdminClient client;
@@ -79,10 +75,10 @@ internal sealed class StatusCommand(CliContext context, ClusterConnector connect
             isWanted: true,
             ending => RegionHealth.ReadAsync(connector, parsed, status, one => one.RegionStatusAsync(ending), ending),
             token);
-        Details details = await ReadDetailsAsync(client, status, isWanted: isJson || !checks, token);
+        ArchivePart? archive = await ReadArchiveAsync(client, isWanted: isJson || !checks, token);
         if (isJson)
         {
-            context.WriteLine(ReportOf(status, details, parsed).ToJson());
+            context.WriteLine(ReportOf(status, archive, parsed).ToJson());
         }
         else if (checks)
         {
@@ -95,7 +91,7 @@ internal sealed class StatusCommand(CliContext context, ClusterConnector connect
         }
         else
         {
-            context.Console.Write(StatusView.Of(ReportOf(status, details, parsed), context.Time));
+            context.Console.Write(StatusView.Of(ReportOf(status, archive, parsed), context.Time));
         }
 
         // Restarts wait for the exit code, so it must not depend on another cluster.
@@ -106,9 +102,9 @@ internal sealed class StatusCommand(CliContext context, ClusterConnector connect
     private async Task<int> WatchAsync(ParseResult parsed, CancellationToken token)
     {
         (AdminClient client, ClusterStatusResponse status) = await connector.OpenAsync(parsed, token);
-        Task<Details> reading = ReadDetailsAsync(client, status, isWanted: true, token);
-        Details details = new(Archive: null, CapacityPaused: false);
-        StatusReport first = ReportOf(status, details, parsed);
+        Task<ArchivePart?> reading = ReadArchiveAsync(client, isWanted: true, token);
+        ArchivePart? archive = null;
+        StatusReport first = ReportOf(status, archive, parsed);
         await context.Console.Live(StatusView.Of(first, context.Time)).StartAsync(async live =>
         {
             while (!token.IsCancellationRequested)
@@ -119,16 +115,15 @@ internal sealed class StatusCommand(CliContext context, ClusterConnector connect
                     (client, status) = await connector.OpenAsync(parsed, token); // the previous node may be gone
                     if (reading.IsCompleted)
                     {
-                        Details read = await reading;
-                        details = read with { Archive = read.Archive ?? details.Archive };
-                        reading = ReadDetailsAsync(client, status, isWanted: true, token);
+                        archive = await reading ?? archive;
+                        reading = ReadArchiveAsync(client, isWanted: true, token);
                     }
                     else
                     {
                         client.Dispose();
                     }
 
-                    live.UpdateTarget(StatusView.Of(ReportOf(status, details, parsed), context.Time));
+                    live.UpdateTarget(StatusView.Of(ReportOf(status, archive, parsed), context.Time));
                 }
                 catch (AdminException)
                 {
@@ -140,20 +135,13 @@ internal sealed class StatusCommand(CliContext context, ClusterConnector connect
     }
 
     /// <summary>Disposes the client.</summary>
-    private async Task<Details> ReadDetailsAsync(
-        AdminClient client, ClusterStatusResponse status, bool isWanted, CancellationToken token)
+    private async Task<ArchivePart?> ReadArchiveAsync(AdminClient client, bool isWanted, CancellationToken token)
     {
         using AdminClient owned = client;
-        bool mayBePaused = isWanted
-            && status.Nodes.Any(static node => node.Definition?.Reaches(FeatureLevels.Capacity) == false);
-        Task<CapacityStatusResponse?> capacity =
-            TryAsync(mayBePaused, ending => owned.CapacityStatusAsync(null, ending), token);
-        return new Details(
-            await TryAsync(isWanted, owned.ArchiveStatusAsync, token) is { } archive ? ArchivePart.Of(archive) : null,
-            await capacity is { } known ? IsCapacityPaused(known) : mayBePaused ? null : false);
+        return await TryAsync(isWanted, owned.ArchiveStatusAsync, token) is { } found ? ArchivePart.Of(found) : null;
     }
 
-    /// <returns>Null if the response is not wanted, or the server is older or does not respond in time.</returns>
+    /// <returns>Null if the response is not wanted, or the server does not respond in time.</returns>
     private async Task<T?> TryAsync<T>(bool isWanted, Func<CancellationToken, Task<T>> read, CancellationToken token)
         where T : class
     {
@@ -170,13 +158,6 @@ internal sealed class StatusCommand(CliContext context, ClusterConnector connect
         }
     }
 
-    private StatusReport ReportOf(ClusterStatusResponse status, Details details, ParseResult parsed)
-        => StatusReport.Of(status, context.Time, connector.NamesOf(parsed)) with
-        {
-            Archive = details.Archive,
-            CapacityPaused = details.CapacityPaused,
-        };
-
-    /// <summary>The parts of the report that need requests of their own.</summary>
-    private sealed record Details(ArchivePart? Archive, bool? CapacityPaused);
+    private StatusReport ReportOf(ClusterStatusResponse status, ArchivePart? archive, ParseResult parsed)
+        => StatusReport.Of(status, context.Time, connector.NamesOf(parsed)) with { Archive = archive };
 }

@@ -83,8 +83,7 @@ internal sealed class TaskCommands(CliContext context)
             + "shows the ranges. Default: the middle of the group's bytes.");
         Command split = new(
             "split",
-            "Split a partition group in two. This cannot be undone, and prevents a rollback to a version without "
-            + "splits.")
+            "Split a partition group in two. This cannot be undone.")
         {
             group, at,
         };

@@ -14,14 +14,8 @@ internal sealed class LabServer(string path)
     /// <summary>More than small machines get by default: a lab is there to see leaders spread and move.</summary>
     private const string Groups = "4";
 
-    private const string ArchiveOption = "--archive";
-
-    private static readonly TimeSpan s_helpPatience = TimeSpan.FromMinutes(1);
-
     /// <summary>A stretch node has no router role, and would reject these.</summary>
     private static readonly string[] s_routerSettings = ["cache", "dax-port", "dax-advertise", "route-by-region"];
-
-    private bool? _supportsArchive;
 
     /// <summary>The portable .NET tool has no executable.</summary>
     private string[] Command => Path.GetExtension(path) == ".dll" ? ["dotnet", path] : [path];
@@ -98,9 +92,9 @@ internal sealed class LabServer(string path)
             start.ArgumentList.Add(argument);
         }
 
-        if (!IsSet(lab, "archive") && (_supportsArchive ??= SupportsArchive()))
+        if (!IsSet(lab, "archive"))
         {
-            start.ArgumentList.Add(ArchiveOption);
+            start.ArgumentList.Add("--archive");
             start.ArgumentList.Add(Directory.CreateDirectory(lab.Archive).FullName);
         }
 
@@ -111,28 +105,6 @@ internal sealed class LabServer(string path)
     private static string NameOf(string setting) => setting.Split('=')[0];
 
     private static bool IsSet(LabFolder lab, string name) => (lab.State.Settings ?? []).Select(NameOf).Contains(name);
-
-    /// <summary>An older server does not start with an option that it does not know.</summary>
-    private bool SupportsArchive()
-    {
-        using Process help = Launch(
-            new ProcessStartInfo("/bin/sh", ["-c", "exec \"$@\" --help 2>&1 </dev/null", "dyna-lab", .. Command])
-            {
-                RedirectStandardOutput = true,
-            });
-        bool isListed = false;
-        help.OutputDataReceived += (_, line)
-            => isListed |= line.Data?.Contains(ArchiveOption, StringComparison.Ordinal) ?? false;
-        help.BeginOutputReadLine();
-        if (!help.WaitForExit(s_helpPatience))
-        {
-            help.Kill();
-            throw new CliException($"`{path} --help` does not end. Check that --server is a dynacluster binary.");
-        }
-
-        help.WaitForExit(); // also waits for the last line
-        return isListed;
-    }
 
     private Process Launch(ProcessStartInfo start)
     {

@@ -21,7 +21,6 @@ internal sealed class LiveTablePages(
         {
             Table = new() { Name = table.TableName, PartitionKey = keys[0], SortKey = keys.ElementAtOrDefault(1) },
             ExpectedItems = table.ItemCount,
-            IsFiltered = filter is not null,
         };
         for (Task<Page>? next = ReadPageAsync(null, token); next is not null;)
         {

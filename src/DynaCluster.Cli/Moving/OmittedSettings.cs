@@ -16,8 +16,6 @@ internal sealed class OmittedSettings(ClusterStatusResponse own)
     {
         if (settings is null)
         {
-            yield return new(LeftOutKind.Setting, null, "The server runs an earlier version, which restores neither "
-                + "auto scaling, Contributor Insights, warm throughput nor the throughput mode. Upgrade it.");
             yield break;
         }
 

@@ -141,7 +141,7 @@ internal sealed class PatternView(AccessPatternsResponse response, FindingKind[]
         if (response.UncountingNodes.Count > 0)
         {
             yield return $"{Subject("node", response.UncountingNodes)} not counting requests. {skipped} Remove "
-                + "--patterns off, or finish the upgrade.";
+                + "--patterns off.";
         }
 
         if (response.LateNodes.Count > 0)

@@ -16,15 +16,14 @@ internal sealed record StatusReport(
 
     public required SafetyPart Safety { get; init; }
 
-    /// <summary>Null if the server is too old to report it, or did not do so in time.</summary>
+    /// <summary>Null if the server did not report it in time.</summary>
     public ArchivePart? Archive { get; init; }
 
     /// <summary>Policies are stored, but the responding node does not require authentication.</summary>
     public bool PoliciesUnenforced { get; init; }
 
-    /// <summary>Limits or auto scaling are turned on, but an older node keeps them from working. Null if there is such
-    /// a node, and the responding node did not report whether they are turned on.</summary>
-    public bool? CapacityPaused { get; init; } = false;
+    /// <summary>Always false. The JSON only gains fields.</summary>
+    public bool CapacityPaused { get; }
 
     /// <summary>The running tasks and the latest others.</summary>
     public IReadOnlyList<TaskPart> Tasks { get; init; } = [];
@@ -205,7 +204,7 @@ internal sealed record NodePart(ulong Id, string Zone, string State, bool Alive)
     /// <summary>What the lab calls it; null: it is in none.</summary>
     public string? LabName { get; init; }
 
-    /// <summary>Null if the node is unreachable or older.</summary>
+    /// <summary>Null if the node is unreachable.</summary>
     public string? Version { get; init; }
 
     public double UptimeSeconds { get; init; }
@@ -258,7 +257,7 @@ internal sealed record NodePart(ulong Id, string Zone, string State, bool Alive)
     /// <summary>draining, drained, away or null. The state of such a node stays active.</summary>
     public string? Evacuation { get; init; }
 
-    /// <summary>Null if the node is unreachable or older.</summary>
+    /// <summary>Null if the node is unreachable.</summary>
     public NodeLoadPart? Load { get; init; }
 }
 

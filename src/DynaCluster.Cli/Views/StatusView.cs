@@ -25,7 +25,6 @@ internal static class StatusView
             Nodes(report, hosts, time),
             .. report.Nodes.SelectMany(node => Notes(node, report)).Select(Note),
             .. FaultNotes.Of(report).Select(Warning),
-            .. CapacityNotes(report.CapacityPaused).Select(Note),
             .. ArchiveNotes(report.Archive).Select(Note),
             .. Loads(report, hosts),
             Groups(report, hosts),
@@ -118,13 +117,6 @@ internal static class StatusView
         let isOfAll = same.Count() == report.Nodes.Count(static node => node.Alive)
         select $"Version {same.Key}" + (isOfAll ? "" : $" on node {string.Join(", ", same)}");
 
-    private static string[] CapacityNotes(bool? isPaused) => isPaused switch
-    {
-        true => ["[red]Capacity limits are not enforced and auto scaling is paused[/] until every node supports them."],
-        null => ["If capacity limits or auto scaling are turned on, they are paused until every node supports them."],
-        _ => [],
-    };
-
     private static Table Nodes(StatusReport report, NodeHosts hosts, TimeProvider time)
     {
         bool isLab = report.Nodes.Any(static node => node.LabName is not null);
@@ -211,7 +203,7 @@ internal static class StatusView
             yield return $"[red]Node {node.Id} is unreachable[/]: {silence.EscapeMarkup()}";
         }
 
-        if (node is { State: "active" } && node.Level < FeatureLevels.Supported)
+        if (node is { State: "active" } && FeatureLevels.Above(node.Level).Any())
         {
             yield return $"[yellow]Node {node.Id} runs an older version or uses --hold-level[/]. Unavailable features: "
                 + string.Join(", ", FeatureLevels.Above(node.Level));

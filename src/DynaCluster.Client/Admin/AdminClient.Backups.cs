@@ -18,7 +18,7 @@ public sealed partial class AdminClient
     /// <summary>Returns the state of the archive, the tables that it protects, and the open jobs.</summary>
     public async Task<ArchiveStatusResponse> ArchiveStatusAsync(CancellationToken token)
     {
-        ArchiveStatusResponse response = await AskArchiveAsync(
+        ArchiveStatusResponse response = await AskAsync(
             Archive.ArchiveStatusAsync, new ArchiveStatusRequest(), s_jobDuration, token);
         return response.Refusal.Length == 0 ? response : throw new AdminException(response.Refusal);
     }
@@ -26,7 +26,7 @@ public sealed partial class AdminClient
     /// <summary>The status, after the node has also looked for the files that restores need.</summary>
     public async Task<ArchiveStatusResponse> CheckArchiveAsync(CancellationToken token)
     {
-        ArchiveStatusResponse response = await AskArchiveAsync(
+        ArchiveStatusResponse response = await AskAsync(
             Archive.ArchiveStatusAsync, new ArchiveStatusRequest { ChecksFiles = true }, s_archiveDuration, token);
         return response.Refusal.Length == 0 ? response : throw new AdminException(response.Refusal);
     }
@@ -91,7 +91,7 @@ public sealed partial class AdminClient
     /// <summary>Lists the other clusters and timelines in the archive, with their tables and backups.</summary>
     public async Task<IReadOnlyList<LostCluster>> ListLostClustersAsync(CancellationToken token)
     {
-        ListLostClustersResponse response = await AskArchiveAsync(
+        ListLostClustersResponse response = await AskAsync(
             Archive.ListLostClustersAsync, new ListLostClustersRequest(), s_archiveDuration, token);
         return response.Refusal.Length == 0 ? response.Clusters : throw new AdminException(response.Refusal);
     }
@@ -118,15 +118,13 @@ public sealed partial class AdminClient
         catch (RpcException e)
         {
             token.ThrowIfCancellationRequested();
-            throw e.StatusCode == StatusCode.Unimplemented
-                ? NoBackups(e)
-                : new AdminException($"{Endpoint}: reading the archive failed: {e.Status.Detail}", e);
+            throw new AdminException($"{Endpoint}: reading the archive failed: {e.Status.Detail}", e);
         }
     }
 
     private async Task<IReadOnlyList<Job>> QueryJobsAsync(JobQuery query, CancellationToken token)
     {
-        JobsResponse response = await AskArchiveAsync(Archive.ListJobsAsync, query, s_jobDuration, token);
+        JobsResponse response = await AskAsync(Archive.ListJobsAsync, query, s_jobDuration, token);
         return response.Refusal.Length == 0 ? response.Jobs : throw new AdminException(response.Refusal);
     }
 
@@ -137,7 +135,7 @@ public sealed partial class AdminClient
         JobsResponse response;
         try
         {
-            response = await AskArchiveAsync(call, request, patience, token);
+            response = await AskAsync(call, request, patience, token);
         }
         catch (AdminException e) when (e.InnerException is RpcException
         {
@@ -152,22 +150,4 @@ public sealed partial class AdminClient
             ? response.Jobs.FirstOrDefault()
             : throw new AdminException(response.Refusal);
     }
-
-    private async Task<TResponse> AskArchiveAsync<TRequest, TResponse>(
-        Func<TRequest, CallOptions, AsyncUnaryCall<TResponse>> call, TRequest request, TimeSpan patience,
-        CancellationToken token)
-    {
-        try
-        {
-            return await AskAsync(call, request, patience, token);
-        }
-        catch (AdminException e)
-            when (e.InnerException is RpcException { StatusCode: StatusCode.Unimplemented } failure)
-        {
-            throw NoBackups(failure);
-        }
-    }
-
-    private AdminException NoBackups(RpcException failure)
-        => new($"{Endpoint}: this server is too old for this backup operation. Upgrade it.", failure);
 }

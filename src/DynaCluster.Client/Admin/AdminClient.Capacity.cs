@@ -53,19 +53,7 @@ public sealed partial class AdminClient
         Func<TRequest, CallOptions, AsyncUnaryCall<TResponse>> call, TRequest request,
         Func<TResponse, string> refusalOf, CancellationToken token)
     {
-        TResponse response;
-        try
-        {
-            response = await AskAsync(call, request, s_capacityDuration, token);
-        }
-        catch (AdminException e) when (e.InnerException is RpcException { StatusCode: StatusCode.Unimplemented } cause)
-        {
-            throw new AdminException(
-                $"{Endpoint}: this port has no API for capacity, usage, hot keys or access patterns. Upgrade the node, "
-                + "and check that this is its gRPC port.",
-                cause);
-        }
-
+        TResponse response = await AskAsync(call, request, s_capacityDuration, token);
         return refusalOf(response) is { Length: > 0 } refusal ? throw new AdminException(refusal) : response;
     }
 }

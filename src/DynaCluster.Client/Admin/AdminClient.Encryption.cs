@@ -30,7 +30,7 @@ public sealed partial class AdminClient
     /// <exception cref="AdminException">The node did not respond, or nothing was imported.</exception>
     public async Task<RestoreIdentitiesResponse> RestoreIdentitiesAsync(string timeline, CancellationToken token)
     {
-        RestoreIdentitiesResponse response = await AskArchiveAsync(
+        RestoreIdentitiesResponse response = await AskAsync(
             Archive.RestoreIdentitiesAsync, new RestoreIdentitiesRequest { Timeline = timeline }, s_encryptionDuration,
             token);
         return response.Refusal.Length == 0 ? response : throw new AdminException(response.Refusal);

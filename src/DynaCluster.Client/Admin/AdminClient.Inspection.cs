@@ -1,5 +1,4 @@
 using DynaCluster.Protocol;
-using Grpc.Core;
 
 namespace DynaCluster.Client.Admin;
 
@@ -8,7 +7,7 @@ public sealed partial class AdminClient
 {
     /// <summary>Returns the versions, settings and environments of the nodes, without any secret.</summary>
     public Task<InspectNodesResponse> InspectNodesAsync(InspectNodesRequest request, CancellationToken token)
-        => InspectAsync(_cluster.InspectNodesAsync, request, token);
+        => AskAsync(_cluster.InspectNodesAsync, request, 3 * s_answerDuration, token);
 
     /// <summary>Returns each node's graphs of the last hour.</summary>
     public Task<MetricHistoryResponse> MetricHistoryAsync(CancellationToken token)
@@ -19,21 +18,7 @@ public sealed partial class AdminClient
     public async Task<IReadOnlyList<NodeInspection>> SetLogLevelAsync(
         SetLogLevelRequest request, CancellationToken token)
     {
-        SetLogLevelResponse response = await InspectAsync(_cluster.SetLogLevelAsync, request, token);
+        SetLogLevelResponse response = await AskAsync(_cluster.SetLogLevelAsync, request, 3 * s_answerDuration, token);
         return response.Refusal.Length == 0 ? response.Nodes : throw new AdminException(response.Refusal);
-    }
-
-    private async Task<TResponse> InspectAsync<TRequest, TResponse>(
-        Func<TRequest, CallOptions, AsyncUnaryCall<TResponse>> call, TRequest request, CancellationToken token)
-    {
-        try
-        {
-            return await AskAsync(call, request, 3 * s_answerDuration, token);
-        }
-        catch (AdminException e)
-            when (e.InnerException is RpcException { StatusCode: StatusCode.Unimplemented } failure)
-        {
-            throw new AdminException($"{Endpoint}: this node is too old for that. Use an upgraded one.", failure);
-        }
     }
 }

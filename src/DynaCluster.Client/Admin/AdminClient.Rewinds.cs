@@ -48,7 +48,7 @@ public sealed partial class AdminClient
     /// <summary>Returns the versions of one item from the journal.</summary>
     public async Task<HistoryResponse> ReadHistoryAsync(HistoryRequest request, CancellationToken token)
     {
-        HistoryResponse response = await AskArchiveAsync(Archive.ReadHistoryAsync, request, s_archiveDuration, token);
+        HistoryResponse response = await AskAsync(Archive.ReadHistoryAsync, request, s_archiveDuration, token);
         return response.Refusal.Length == 0 ? response : throw new AdminException(response.Refusal);
     }
 }

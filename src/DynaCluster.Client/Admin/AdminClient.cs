@@ -167,7 +167,7 @@ public sealed partial class AdminClient : IDisposable
     }
 
     /// <summary>Returns the status of the regions, and asks them about the tables that this one has promoted or can
-    /// promote. A server of an earlier version reports no promotions.</summary>
+    /// promote.</summary>
     /// <exception cref="AdminException">The node did not respond.</exception>
     public Task<RegionStatusResponse> CheckPromotionsAsync(CancellationToken token) => AskAsync(
         _regions.RegionStatusAsync, new RegionStatusRequest { ChecksPromotions = true }, s_regionsDuration, token);

@@ -17,10 +17,10 @@ public sealed class ThrottlingException : DynaException
     {
     }
 
-    /// <summary>DynamoDB's throttling reason, such as TableWriteProvisionedThroughputExceeded; null if the server is
-    /// too old to send one.</summary>
+    /// <summary>DynamoDB's throttling reason, such as TableWriteProvisionedThroughputExceeded; null if the server
+    /// names none.</summary>
     public string? Reason { get; init; }
 
-    /// <summary>The ARN of the table or index that was throttled; null if the server is too old to send it.</summary>
+    /// <summary>The ARN of the table or index that was throttled; null if the server names none.</summary>
     public string? Resource { get; init; }
 }

@@ -180,7 +180,7 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
         }
 
         (LogPosition committed, long echo) = log.CommittedFor(member);
-        Heartbeat heartbeat = new(term, committed, log.Start, log.CommonIndex) { Echo = echo };
+        Heartbeat heartbeat = new(term, committed, log.Start, log.CommonIndex, echo);
         TermAnswer? answer = await HeartbeatCall.SendAsync(
             timeout => parts.Links.CallAsync(parts.RouteTo(member), FrameKind.Heartbeat, heartbeat, timeout, token),
             parts.Timing, parts.Time, token);

@@ -4,20 +4,18 @@ namespace DynaCluster.Consensus.Frames;
 
 /// <summary>
 /// A leader's heartbeat. Layout: format u8, term i64, index i64 and term i64 of each position, common index i64,
-/// and optionally echo i64.
+/// and echo i64.
 /// </summary>
 /// <param name="Committed">The last committed entry.</param>
 /// <param name="Start">The log position before the leader's first entry.</param>
 /// <param name="CommonIndex">The index up to which all voters have the log, as far as the leader knows.</param>
+/// <param name="Echo">The follower's last stamp, by which it dates the commit index.</param>
 internal readonly record struct Heartbeat(
-    long Term, LogPosition Committed, LogPosition Start, long CommonIndex) : IFrameBody
+    long Term, LogPosition Committed, LogPosition Start, long CommonIndex, long Echo) : IFrameBody
 {
-    private const int EncodedBytes = 1 + (2 * sizeof(long)) + (2 * FrameFormat.PositionBytes);
+    private const int EncodedBytes = 1 + (3 * sizeof(long)) + (2 * FrameFormat.PositionBytes);
 
-    /// <summary>The follower's last stamp, by which it dates the commit index. Older versions send none.</summary>
-    public long? Echo { get; init; }
-
-    public int Bytes => EncodedBytes + (Echo is null ? 0 : sizeof(long));
+    public int Bytes => EncodedBytes;
 
     public static Heartbeat? Decode(ReadOnlySpan<byte> body)
     {
@@ -27,10 +25,7 @@ internal readonly record struct Heartbeat(
         }
 
         var fields = new FieldReader(body[1..]);
-        return new Heartbeat(fields.Int64(), fields.Position(), fields.Position(), fields.Int64())
-        {
-            Echo = fields.Left >= sizeof(long) ? fields.Int64() : null,
-        };
+        return new Heartbeat(fields.Int64(), fields.Position(), fields.Position(), fields.Int64(), fields.Int64());
     }
 
     public void Write(Span<byte> body)
@@ -41,9 +36,6 @@ internal readonly record struct Heartbeat(
         fields.Position(Committed);
         fields.Position(Start);
         fields.Int64(CommonIndex);
-        if (Echo is { } echo)
-        {
-            fields.Int64(echo);
-        }
+        fields.Int64(Echo);
     }
 }

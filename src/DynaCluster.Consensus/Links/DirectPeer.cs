@@ -26,7 +26,7 @@ internal sealed class DirectPeer(LinkGreeting own, ChannelTls? tls, RaftLoop loo
         PeerConnection stream = await connectGrpc(address, token);
         try
         {
-            // The peer may have been starting, or may have been upgraded since.
+            // The peer may have been starting.
             if (stream.OffersDirectLink && await TryConnectAsync(address, tls, mayFallBack: true, token) is { } second)
             {
                 stream.Abort();
@@ -49,7 +49,7 @@ internal sealed class DirectPeer(LinkGreeting own, ChannelTls? tls, RaftLoop loo
         return stream;
     }
 
-    /// <param name="mayFallBack">False if a failed handshake may only mean that the peer is an older node.</param>
+    /// <param name="mayFallBack">False if a failed handshake may only mean that the peer uses only gRPC.</param>
     /// <returns>Null if the peer was reached, but has not returned the greeting.</returns>
     private async Task<PeerConnection?> TryConnectAsync(
         NodeAddress address, ChannelTls? security, bool mayFallBack, CancellationToken token)

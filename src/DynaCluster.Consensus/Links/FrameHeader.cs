@@ -14,7 +14,7 @@ internal readonly record struct FrameHeader(Guid Cluster, FrameRoute Route, Fram
     public const byte Format = 1;
     public const int EncodedBytes = 56;
 
-    /// <summary>The correlation of a frame that needs no response. An older node's response matches no call.</summary>
+    /// <summary>The correlation of a frame that needs no response.</summary>
     public const ulong NoResponse = ulong.MaxValue;
 
     private const int KindOffset = 1;

@@ -10,7 +10,7 @@ namespace DynaCluster.Consensus.Links;
 /// Opens streams to other nodes. Each stream has its own channel and connection, so leftovers of a failed stream
 /// (gRPC's backoff or a half-open connection) cannot delay the next one.
 /// </summary>
-internal sealed class GrpcPeers(Guid cluster, ulong node, ChannelTls? tls, PeerRuns runs)
+internal sealed class GrpcPeers(Guid cluster, ulong node, ChannelTls? tls, ulong run)
 {
     private static readonly ChannelSettings s_settings = new()
     {
@@ -27,17 +27,12 @@ internal sealed class GrpcPeers(Guid cluster, ulong node, ChannelTls? tls, PeerR
     /// <inheritdoc cref="PeerConnect"/>
     public async Task<PeerConnection> ConnectAsync(NodeAddress address, CancellationToken token)
     {
-        GrpcChannel channel = GrpcChannels.Open(address.ToString(), s_settings with { Tls = tls, Run = runs.Own });
+        GrpcChannel channel = GrpcChannels.Open(address.ToString(), s_settings with { Tls = tls, Run = run });
         AsyncDuplexStreamingCall<FrameBatch, FrameBatch>? call = null;
         try
         {
-            Metadata headers = new()
-            {
-                { PeerMethods.NodeHeader, node.ToString(CultureInfo.InvariantCulture) },
-                { PeerMethods.ClusterHeader, cluster.ToString() },
-            };
             call = channel.CreateCallInvoker()
-                .AsyncDuplexStreamingCall(_exchange, null, new CallOptions(headers));
+                .AsyncDuplexStreamingCall(_exchange, null, new CallOptions(PeerMethods.HeadersOf(cluster, node)));
             Metadata response = await call.ResponseHeadersAsync.WaitAsync(token);
             ulong peer = ulong.Parse(response.GetValue(PeerMethods.NodeHeader) ?? "0", CultureInfo.InvariantCulture);
             if (peer == 0)
@@ -45,8 +40,8 @@ internal sealed class GrpcPeers(Guid cluster, ulong node, ChannelTls? tls, PeerR
                 await call.ResponseStream.MoveNext(token); // throws the reason for which the call was rejected
             }
 
-            return runs.IsRequired(peer) && response.GetValue(RunHeader.Name) is null
-                ? throw new IOException(PeerRuns.OutdatedNode)
+            return OlderPrograms.HasAccepted(response) // it would stop at this node's first entry
+                ? throw new IOException($"it {OlderPrograms.Rejection}")
                 : new PeerConnection(peer, call.ResponseStream, call.RequestStream, () => Abort(call, channel))
                 {
                     OffersDirectLink = response.GetValue(PeerMethods.DirectLinkHeader) == "1",

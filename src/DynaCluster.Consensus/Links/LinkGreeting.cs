@@ -12,8 +12,8 @@ internal readonly record struct LinkGreeting(Guid Cluster, ulong Node, ulong Run
     private const int RunOffset = 24;
     private const int EncodedBytes = 32;
 
-    /// <summary>The caller's first bytes. They are as long as the preface of HTTP/2 and end a line, so an older node
-    /// closes the connection at once.</summary>
+    /// <summary>The caller's first bytes. They are as long as the preface of HTTP/2 and end a line, so a node that
+    /// accepts only gRPC closes the connection at once.</summary>
     public static ReadOnlySpan<byte> Preface(bool isEncrypted)
         => isEncrypted ? "DYNACLUSTER LINK 1 TLS\r\n"u8 : "DYNACLUSTER LINK 1 TCP\r\n"u8;
 

@@ -44,16 +44,17 @@ public sealed class PeerLinks : IAsyncDisposable
     /// <summary>The certificates for incoming and outgoing links, or null for plaintext.</summary>
     public NodeCertificates? Certificates { get; }
 
-    public required PeerRuns Runs { get; init; }
+    /// <summary>The run of this process, which the peers must have met.</summary>
+    public ulong Run { get; init; }
 
     public PeerDirectory Directory { get; } = new();
 
     public LinkCounters Counters => _scope.Counters;
 
-    /// <summary>Whether this node opens and accepts direct links. If not, it behaves like an older version.</summary>
+    /// <summary>Whether this node opens and accepts direct links. If not, it uses gRPC.</summary>
     internal bool IsDirect { get; init; } = OperatingSystem.IsLinux();
 
-    internal LinkGreeting Greeting => new(Cluster, Node, Runs.Own);
+    internal LinkGreeting Greeting => new(Cluster, Node, Run);
 
     internal RetainedBytes Retained => _scope.Retained;
 
@@ -181,7 +182,7 @@ public sealed class PeerLinks : IAsyncDisposable
     private PeerConnect CreateConnector()
     {
         ChannelTls? tls = ChannelTls.BetweenNodes(Certificates);
-        PeerConnect grpc = new GrpcPeers(Cluster, Node, tls, Runs).ConnectAsync;
+        PeerConnect grpc = new GrpcPeers(Cluster, Node, tls, Run).ConnectAsync;
         return IsDirect && RaftLoop.For(_opened++) is { } loop
             ? new DirectPeer(Greeting, tls, loop, grpc).ConnectAsync
             : grpc;

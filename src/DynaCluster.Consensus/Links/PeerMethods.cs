@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Globalization;
 using System.Numerics;
 using DynaCluster.Model;
 using Grpc.Core;
@@ -16,7 +17,7 @@ internal static class PeerMethods
     /// <summary>The header that carries the caller's node id in the request and the callee's in the response.</summary>
     public const string NodeHeader = "dyna-node";
 
-    /// <summary>The header that carries the caller's cluster id. Older versions send none.</summary>
+    /// <summary>The header that carries the caller's cluster id.</summary>
     public const string ClusterHeader = "dyna-cluster";
 
     /// <summary>The response header with the version of direct links that the callee accepts, or 0.</summary>
@@ -27,6 +28,13 @@ internal static class PeerMethods
 
     private const int TagBytesMax = 6;
     private const byte FramesTag = (1 << 3) | 2; // field 1, length-delimited
+
+    /// <summary>The headers with which a node opens a stream.</summary>
+    public static Metadata HeadersOf(Guid cluster, ulong node) => new()
+    {
+        { NodeHeader, node.ToString(CultureInfo.InvariantCulture) },
+        { ClusterHeader, cluster.ToString() },
+    };
 
     /// <param name="retained">Counts the received batches for as long as they are in use.</param>
     public static Method<FrameBatch, FrameBatch> Exchange(RetainedBytes? retained)

@@ -20,15 +20,9 @@ internal sealed class PeerService(PeerLinks links, IHostApplicationLifetime life
         }
 
         // The stream would replace that of this cluster's node with the same id (hazard X4).
-        if (context.RequestHeaders.GetValue(PeerMethods.ClusterHeader) is { } cluster
-            && cluster != links.Cluster.ToString())
+        if (context.RequestHeaders.GetValue(PeerMethods.ClusterHeader) != links.Cluster.ToString())
         {
             throw new RpcException(new Status(StatusCode.PermissionDenied, "this node belongs to another cluster"));
-        }
-
-        if (links.Runs.IsRequired(node) && context.RequestHeaders.GetValue(RunHeader.Name) is null)
-        {
-            throw new RpcException(new Status(StatusCode.PermissionDenied, PeerRuns.OutdatedNode));
         }
 
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(
@@ -38,7 +32,7 @@ internal sealed class PeerService(PeerLinks links, IHostApplicationLifetime life
             Task AcceptAsync() => context.WriteResponseHeadersAsync(new Metadata
             {
                 { PeerMethods.NodeHeader, links.Node.ToString(CultureInfo.InvariantCulture) },
-                { RunHeader.Name, links.Runs.Own.ToString(CultureInfo.InvariantCulture) },
+                { RunHeader.Name, links.Run.ToString(CultureInfo.InvariantCulture) },
                 { PeerMethods.DirectLinkHeader, links.IsDirect ? "1" : "0" },
             });
             await links.ServeAsync(

@@ -65,7 +65,7 @@ internal sealed class DirectListener(
     private async Task AdmitAsync(NodeConnection connection, Stream stream, CancellationToken token)
     {
         LinkGreeting peer = await LinkGreeting.ReadAsync(stream, token);
-        if (peer.Cluster != links.Cluster || (peer.Run == 0 && links.Runs.IsRequired(peer.Node)))
+        if (peer.Cluster != links.Cluster)
         {
             return;
         }

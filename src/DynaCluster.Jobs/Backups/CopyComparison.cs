@@ -20,7 +20,6 @@ internal sealed class CopyComparison(
     /// <summary>The timeline in which a job writes: the first two parts of its directory.</summary>
     public static string TimelineOf(Job job) => string.Join('/', job.Directory.Split('/')[..2]);
 
-    /// <summary>Older leaders of the catalog recognize this mismatch by the start of its text.</summary>
     public static (ErrorCode Code, string Text) ItemsDiffer(uint group) => (
         ErrorCode.ArchiveItemsDiffer,
         $"The archive gives other items than the table has in group {group}. Earlier times can no longer be restored. "

@@ -13,15 +13,11 @@ internal sealed class RewindDenies(JobContext context, Job job)
     private CatalogSnapshot? _catalog;
     private RewindDenial? _denial;
 
-    /// <summary>Whether a Deny may apply to some item.</summary>
-    /// <exception cref="ApiException">The caller or the table is gone.</exception>
-    public bool MayApply => Find() is not null;
-
     /// <summary>It changes with the caller and the policies; 0 if no Deny may apply.</summary>
-    /// <inheritdoc cref="MayApply" path="/exception"/>
+    /// <exception cref="ApiException">The caller or the table is gone.</exception>
     public ulong Digest => Find()?.Digest ?? 0;
 
-    /// <inheritdoc cref="MayApply" path="/exception"/>
+    /// <inheritdoc cref="Digest" path="/exception"/>
     public bool ApplyTo(in ArchiveRecord change) => Find()?.Applies(change.New, change.Old) == true;
 
     private RewindDenial? Find()

@@ -121,9 +121,7 @@ public sealed record JobContext
     /// <summary>Sends a request to the catalog, and waits until this node's copy shows the result.</summary>
     /// <inheritdoc cref="AskAsync" path="/exception"/>
     public Task<JobResponse> AskCatalogAsync(JobRequest request, CancellationToken token)
-        => Catalog.Current.Nodes.Values.Require(FeatureLevels.Recovery) is { } unsupported
-            ? throw new ApiException(unsupported)
-            : WithDeadlineAsync(deadline => Partitions.AskJobsAsync(request, deadline), token);
+        => WithDeadlineAsync(deadline => Partitions.AskJobsAsync(request, deadline), token);
 
     /// <summary>Lists all jobs of a kind, oldest first.</summary>
     public async Task<List<Job>> ListJobsAsync(JobKind kind, CancellationToken token)

@@ -11,8 +11,7 @@ using Microsoft.Extensions.Logging;
 namespace DynaCluster.Jobs.Imports;
 
 /// <summary>
-/// Turns the catalog's open ImportTable requests into tasks. Imports need neither the archive nor the feature level of
-/// the other jobs, so that they keep running during a rolling upgrade.
+/// Turns the catalog's open ImportTable requests into tasks. Unlike the other jobs, imports need no archive.
 /// </summary>
 internal sealed partial class ImportRunner(JobContext context)
 {

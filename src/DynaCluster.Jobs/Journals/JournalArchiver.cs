@@ -136,8 +136,7 @@ internal sealed class JournalArchiver(JobContext context, ClusterArchive archive
         while (true)
         {
             JournalResponse status = await context.AskAsync(JournalRequest.StatusOf(group), token);
-            bool isRecording = status.IsRecording || status.Recordings.Count > 0; // older leaders send all of them
-            if (isRecording && status.State is { } state)
+            if (status.IsRecording && status.State is { } state)
             {
                 _resolved[group] = state.Archived.Resolved;
             }
@@ -148,7 +147,7 @@ internal sealed class JournalArchiver(JobContext context, ClusterArchive archive
 
             await (status.State is { Pending.Count: > 0 }
                 ? ArchiveNextAsync(group, status, token)
-                : context.DelayAsync((isRecording ? 1 : IdlePollTicks) * context.Settings.Tick, token));
+                : context.DelayAsync((status.IsRecording ? 1 : IdlePollTicks) * context.Settings.Tick, token));
         }
     }
 
@@ -229,11 +228,6 @@ internal sealed class JournalArchiver(JobContext context, ClusterArchive archive
         {
             await Task.Yield(); // a local group responds without ever giving up the thread
             JournalResponse page = await context.AskAsync(new JournalRequest { Group = group, Read = read }, token);
-            if (read.ToMarker != 0 && !page.SpansMarkers)
-            {
-                throw new ApiException(ApiErrors.JournalMoved); // an older version leads now, and has read too little
-            }
-
             foreach (JournalChange change in page.Changes)
             {
                 await writer.AddAsync(read.Table, RecordOf(change), token);

@@ -61,8 +61,7 @@ internal sealed class JobRunner(
     /// </summary>
     private static bool IsTransient(Exception failure) => failure is IOException
         || (failure is ApiException { Error: var error } && (error.Status >= 500
-            || error.Type is "ThrottlingException" or "ProvisionedThroughputExceededException"
-            || error.Code == ErrorCode.BackupsNeedUpgrade));
+            || error.Type is "ThrottlingException" or "ProvisionedThroughputExceededException"));
 
     private IEnumerable<JobTask> TasksOf(Job job, bool isNodeRemoved)
     {

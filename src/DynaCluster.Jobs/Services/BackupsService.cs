@@ -35,7 +35,7 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
                 Location = archive.Location,
                 Timeline = state.Timeline,
                 DefaultProtection = catalog.Cluster.DefaultProtection,
-                AllowsIncremental = catalog.Reaches(FeatureLevels.Incremental),
+                AllowsIncremental = true,
                 Problem = RecoveryFacts.CheckArchive(state, catalog.Nodes.Values)?.Message ?? "",
                 Nodes = { RecoveryFacts.StorageNodes(catalog.Nodes.Values).Select(node => Report(state, id, node.Id)) },
                 Tables =
@@ -66,13 +66,8 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
         },
         static refusal => new ArchiveStatusResponse { Refusal = refusal });
 
-    /// <summary>An older leader of the catalog would accept an incremental schedule, and make full backups.</summary>
-    public Task<JobsResponse> AskAsync(JobRequest request, CancellationToken token) => TryAsync(
-        () => (request.Schedule?.Schedule ?? request.DefaultProtection?.Schedule) is { IsIncremental: true }
-            && context.Catalog.Current.Nodes.Values.Require(FeatureLevels.Incremental) is { } unsupported
-            ? throw new ApiException(unsupported)
-            : Task.FromResult(request),
-        token);
+    public Task<JobsResponse> AskAsync(JobRequest request, CancellationToken token)
+        => TryAsync(() => Task.FromResult(request), token);
 
     public Task<JobsResponse> BeginVerifyAsync(
         BeginVerifyRequest request, RequestOrigin? origin, CancellationToken token)
@@ -111,11 +106,7 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
                 throw new ApiException(ApiErrors.Validation("with_settings requires the timeline of a lost cluster."));
             }
 
-            // An older leader of the catalog would create the table without its policy.
-            return begin.ResourcePolicy is not null
-                && context.Catalog.Current.Nodes.Values.Require(FeatureLevels.Policies) is { } old
-                ? throw new ApiException(old)
-                : new JobRequest { Begin = begin };
+            return new JobRequest { Begin = begin };
         },
         token);
 

@@ -18,9 +18,7 @@ internal sealed class ClusterRetirement(JobContext context, ClusterArchive archi
             new() { ClusterId = timeline.Split('/')[0], Successor = own.Cluster.ClusterId, AtMs = context.NowMs };
         Dictionary<string, ArchivedCatalog> catalogs =
             await new LostClusters(archive, own).ReadCatalogsAsync(timeline, token);
-        string? refusal = !own.Reaches(FeatureLevels.RunRecords)
-                ? "Retiring a cluster needs the current version on every node, without --hold-level."
-            : !catalogs.TryGetValue(timeline, out ArchivedCatalog? restored)
+        string? refusal = !catalogs.TryGetValue(timeline, out ArchivedCatalog? restored)
                 ? "That timeline has no catalog file. `dyna backup list --lost` shows the timelines."
             : restored.IsStaging ? "That timeline is a staging copy, so its source stays in service."
             : retirement.ClusterId == retirement.Successor ? "That is an earlier timeline of this cluster itself."

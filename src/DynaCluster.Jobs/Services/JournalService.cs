@@ -30,23 +30,12 @@ internal sealed class JournalService(JobContext context, ArchiveSources sources,
                 TableDefinition table = await FindTableAsync(request.Window?.TableName ?? "", token);
                 Job job = new() { Id = context.NewId(JobKind.Rewind), Origin = caller.Origin };
                 (job.Table, job.Rewind) = (new() { Name = table.Name, Id = table.Id }, JobOf(request, table, caller));
-
-                // An older leader of the catalog would take the job for a backup.
-                CatalogSnapshot catalog = context.Catalog.Current;
-                ThrowIfAny(catalog.Reaches(FeatureLevels.Rewind) ? null : ApiErrors.NodesKnowNoRewinds);
                 if (await FindSameAsync(job, token) is { } same)
                 {
                     return new JobRequest { Begin = new BeginJob { Job = same } };
                 }
 
                 await CheckWindowAsync(table, job.Rewind, token);
-                if (!catalog.Reaches(FeatureLevels.Claims))
-                {
-                    // An older node would run the job without its caller.
-                    ThrowIfAny(new RewindDenies(context, job).MayApply ? ApiErrors.NodesApplyNoRewindDenies : null);
-                    job.Rewind.Caller = null;
-                }
-
                 job.Rewind.DeniesDigest = new RewindDenies(context, job).Digest;
                 return new JobRequest { Begin = new BeginJob { Job = job } };
             },
@@ -148,8 +137,7 @@ internal sealed class JournalService(JobContext context, ArchiveSources sources,
     /// items that were deleted again while that one ran (hazard X11). The exception is a job that was denied
     /// items, if the caller or the policies differ now.</summary>
     private async Task<Job?> FindSameAsync(Job job, CancellationToken token)
-        => !context.Catalog.Current.Reaches(FeatureLevels.Rewind) ? null
-        : (await context.ListJobsAsync(JobKind.Rewind, token)).FindLast(other
+        => (await context.ListJobsAsync(JobKind.Rewind, token)).FindLast(other
             => (other.IsActive || other.Phase == JobPhase.Completed) && other.Table.Id == job.Table.Id
                 && other.Rewind.Identity == job.Rewind.Identity
                 && (!other.Rewind.HasDenials || other.Rewind.DeniesDigest == new RewindDenies(context, job).Digest));

@@ -1,7 +1,6 @@
 using System.IO.Hashing;
 using DynaCluster.Jobs.Driving;
 using DynaCluster.Model.Errors;
-using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using Google.Protobuf;
 
@@ -41,10 +40,7 @@ internal static class RewindAims
             _ => ApiErrors.RewindFilterMisused,
         };
 
-        // An older leader of the catalog would store the aim, and let older nodes run the job without it.
-        if ((filter.Error ?? (key is null ? null : ApiErrors.RewindOfKeyAttribute(key))
-            ?? (context.Catalog.Current.Reaches(FeatureLevels.AimedRewind) ? null : ApiErrors.NodesLackAimedRewinds))
-            is { } error)
+        if ((filter.Error ?? (key is null ? null : ApiErrors.RewindOfKeyAttribute(key))) is { } error)
         {
             return error;
         }

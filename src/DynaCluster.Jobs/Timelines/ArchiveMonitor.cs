@@ -11,7 +11,6 @@ namespace DynaCluster.Jobs.Timelines;
 /// cluster that has never used one.</summary>
 internal sealed partial class ArchiveMonitor(JobContext context, ClusterArchive archive)
 {
-    /// <summary>Older versions compare this text.</summary>
     public const string NoArchiveOption = "it was started without --archive";
 
     private const int HealthyPauseTicks = 30;
@@ -25,9 +24,8 @@ internal sealed partial class ArchiveMonitor(JobContext context, ClusterArchive 
 
     public IEnumerable<JobTask> Tasks(CatalogSnapshot catalog)
         => catalog.Nodes.GetValueOrDefault(context.Node) is { Storage: true }
-            && catalog.Nodes.Values.Reach(FeatureLevels.Recovery)
-                ? [new JobTask("archive check", context.Node, RunAsync)]
-                : [];
+            ? [new JobTask("archive check", context.Node, RunAsync)]
+            : [];
 
     private async Task RunAsync(CancellationToken token)
     {

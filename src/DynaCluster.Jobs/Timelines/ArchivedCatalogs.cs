@@ -34,7 +34,6 @@ internal static class ArchivedCatalogs
         content.Tables.Add(catalog.UserTables().ExceptBy(
             catalog.AwaitingSystemBackup().Select(static table => table.Id), static table => table.Id));
         content.Tables.Add(catalog.AwaitingSystemBackup());
-        content.Format = content.MinimumReader = ArchiveIdentity.FormatOf(content.Tables);
         return content;
     }
 

@@ -10,7 +10,7 @@ internal sealed class TwinWatch(
     JobContext context, ClusterArchive archive, string timeline, IReadOnlyList<string> files)
 {
     private readonly long _begunAt = context.Time.GetTimestamp();
-    private bool _isOver = !context.Catalog.Current.Reaches(FeatureLevels.RunRecords);
+    private bool _isOver;
 
     public async Task LookAsync(CancellationToken token)
     {

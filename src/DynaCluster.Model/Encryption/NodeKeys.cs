@@ -52,9 +52,6 @@ public sealed class NodeKeys
     /// <summary>The generation that the cluster requires, as far as this node knows.</summary>
     public Func<uint> Required { get; set; } = static () => 0;
 
-    /// <summary>Called before a new key is stored, to make older versions reject the directory.</summary>
-    public Action BeforeNewKey { get; set; } = static () => { };
-
     /// <summary>The key for new log entries; null while they are plain.</summary>
     public LogKey? NewestLogKey => _logKeys is [.., var newest] ? newest : null;
 
@@ -71,7 +68,6 @@ public sealed class NodeKeys
             {
                 if (generation > (NewestLogKey?.Generation ?? 0))
                 {
-                    BeforeNewKey();
                     if (IsAccepted)
                     {
                         Store(_logKeys.Add(new LogKey(generation, GcmCipher.NewKey())));

@@ -48,10 +48,6 @@ public static partial class ApiErrors
     public static ApiError TooManyUsers { get; } = AccessLimitExceeded(
         $"A cluster can have at most {Limits.UsersMax} users. Delete one with `dyna users delete` first.");
 
-    public static ApiError NodeChecksNoCredentials { get; } = Validation(
-        "The cluster requires authentication, but this node does not advertise support for it. Run a newer version on "
-        + "the node, without --hold-level.");
-
     /// <param name="missing">Of Credential, Signature and SignedHeaders.</param>
     public static ApiError IncompleteHeader(IEnumerable<string> missing, bool hasTime, string header)
         => IncompleteSignature(
@@ -114,10 +110,6 @@ public static partial class ApiErrors
 
     public static ApiError KeyNotFound { get; } = NoSuchEntity(
         "There is no access key with this ID. Run `dyna keys list` to see all keys.");
-
-    public static ApiError NodesCheckNoCredentials(IEnumerable<ulong> nodes) => Validation(
-        $"Not every node supports authentication. Either start node {string.Join(", ", nodes)} with this version and "
-        + "without --hold-level, or remove it.");
 
     /// <param name="reasons">One for each node.</param>
     public static ApiError KeyringNotShared(IEnumerable<string> reasons) => Unavailable(

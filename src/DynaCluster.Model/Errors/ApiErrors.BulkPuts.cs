@@ -7,14 +7,6 @@ public static partial class ApiErrors
         "StartBulkPutItems is not supported by a server without buckets. Start the server with --buckets DIR, where "
         + "each subdirectory of DIR is a bucket, or with --buckets s3://, or use `dyna import`.");
 
-    public static ApiError NodesKnowNoBulkPuts { get; } = Validation(
-        "Bulk puts and filtered exports are not supported until every node runs this version, without --hold-level. "
-        + "See `dyna status`.");
-
-    public static ApiError NodeLacksBulkPuts { get; } = Validation(
-        "A bulk put or a filtered export is running, but this node does not advertise support for it. Run a newer "
-        + "version on the node, without --hold-level, or wait until the job has ended.");
-
     public static ApiError BulkPutTokenMismatch { get; } = new(
         "IdempotentParameterMismatchException",
         400,

@@ -14,10 +14,6 @@ public static partial class ApiErrors
         + "secondary indexes of the table was exceeded. Consider increasing your provisioning level for the "
         + "under-provisioned global secondary indexes with the UpdateTable API";
 
-    public static ApiError NodesKnowNoCapacity { get; } = Validation(
-        "Capacity limits, auto scaling, usage records and Contributor Insights need a newer version on every node. "
-        + "Run dyna status to see which nodes to upgrade, or to restart without --hold-level.");
-
     public static ApiError OnDemandNotScalable { get; } =
         Validation("Validation failed for scalable target. Reason: PAY_PER_REQUEST table mode is not scalable.");
 

@@ -35,14 +35,6 @@ public static partial class ApiErrors
         Code = ErrorCode.InternalFailure,
     };
 
-    public static ApiError NodesLackConsistentIndexes { get; } = Validation(
-        "The tag dynacluster:consistent-indexes needs a newer version on every node. Run `dyna status` to see which "
-        + "nodes to upgrade, or to restart without --hold-level.");
-
-    public static ApiError NodeLacksConsistentIndexes { get; } = Validation(
-        "The cluster has used consistent indexes, and this node would acknowledge writes before their index entries. "
-        + "Run a newer version on the node, without --hold-level.");
-
     public static ApiError ConsistentIndexesOfStrongTable { get; } = InvalidParameter(
         "A strongly consistent global table cannot have the tag dynacluster:consistent-indexes, because its indexes "
         + "are in other clusters than its writes. Read the table itself with ConsistentRead");

@@ -35,9 +35,5 @@ public static partial class ApiErrors
     public static ApiError DaxTlsRequired { get; } = AccessDenied(
         "This port does not accept plaintext connections. Connect with TLS (daxs://).");
 
-    public static ApiError NodesKnowNoDax { get; } = Validation(
-        "DAX needs a newer version on every node. Run dyna status to see which nodes to upgrade, or to restart "
-        + "without --hold-level.");
-
     public static ApiError DaxMalformed(string reason) => Serialization($"The DAX request is malformed. {reason}");
 }

@@ -3,9 +3,6 @@ namespace DynaCluster.Model.Errors;
 /// <summary>Errors of the disassociation of a replica.</summary>
 public static partial class ApiErrors
 {
-    public static ApiError NodesKnowNoDisassociation { get; } = Validation(
-        "Disassociation is not supported until every node runs this version, without --hold-level. See `dyna status`.");
-
     public static ApiError DisassociationOfSeed { get; } = Validation(
         "The replica cannot be disassociated because it has acted as a source region for new replica(s) being added to "
         + "the table in the last 24 hours. Retry after that time.");

@@ -6,10 +6,6 @@ public static partial class ApiErrors
     public const string WebTokenInvalidType = "InvalidIdentityToken";
     public const string ProviderUnreachableType = "IDPCommunicationError";
 
-    public static ApiError NodeLacksIam { get; } = Validation(
-        "The cluster has used providers or the IAM API, but this node does not advertise support for them. Run a newer "
-        + "version on the node, without --hold-level.");
-
     public static ApiError IamActionUnknown { get; } = new(
         "InvalidAction", 400,
         "This IAM action is not supported. The IAM API here manages users, groups, roles, policies, access keys and "
@@ -31,10 +27,6 @@ public static partial class ApiErrors
 
     public static ApiError WebTokensThrottled { get; } = new(
         "Throttling", 400, "Too many tokens are waiting for this provider's keys. Retry the request.");
-
-    public static ApiError NodesLackIam(IEnumerable<ulong> nodes) => Validation(
-        $"Not every node supports providers and the IAM API. Either start node {string.Join(", ", nodes)} with this "
-        + "version and without --hold-level, or remove it.");
 
     public static ApiError NoSuchEntity(string message)
         => ResourceNotFound(message) with { Code = ErrorCode.NoSuchEntity };

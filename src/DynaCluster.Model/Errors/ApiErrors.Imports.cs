@@ -32,10 +32,6 @@ public static partial class ApiErrors
     public static ApiError LoadEnded { get; } = ResourceNotFound(
         "This import is no longer loading the table. Either the table was deleted or the import has ended.");
 
-    public static ApiError NodesKnowNoLoads { get; } = Validation(
-        "Imports are not supported until every node runs this version without --hold-level. Run `dyna status` to check "
-        + "the nodes.");
-
     public static ApiError ImportOptionsUnfit(string format)
         => InvalidRequest($"Unsupported InputFormatOptions for the given input format: {format}.");
 

@@ -14,14 +14,6 @@ public static partial class ApiErrors
         "Streaming destination cannot be updated with given parameters: UpdateKinesisStreamingConfiguration cannot be "
         + "null or contain only null values");
 
-    public static ApiError NodesLackKinesis { get; } = Validation(
-        "Kinesis destinations are not supported until every node runs a version that has them. Finish the upgrade, and "
-        + "restart the nodes without --hold-level.");
-
-    public static ApiError NodeLacksKinesis { get; } = Validation(
-        "The cluster has used Kinesis destinations, but this node does not advertise support for them. Run a newer "
-        + "version on the node, without --hold-level.");
-
     public static ApiError KinesisNotActiveForUpdate(string table, string stream) => Validation(WrongKinesisState
         + "Kinesis streaming is not in ACTIVE state. Updates are only allowed in ACTIVE state. "
         + $"TableName: {table}, kdsArn: {stream}");

@@ -13,10 +13,6 @@ public static partial class ApiErrors
     public static ApiError SessionRevoked { get; } = AccessDenied(
         "The session was revoked. Request new temporary credentials.");
 
-    public static ApiError NodeEnforcesNoPolicies { get; } = Validation(
-        "The cluster has policies, but this node does not advertise support for them. Run a newer version on the node, "
-        + "without --hold-level.");
-
     public static ApiError AccessStoreFull { get; } = AccessLimitExceeded(
         $"Users, groups, roles, networks and policies can take at most {Limits.AccessBytesMax >> 20} MiB together. "
         + "Delete unused ones first.");
@@ -52,14 +48,6 @@ public static partial class ApiErrors
     public static ApiError StsInvalid(string message) => new("ValidationError", 400, message);
 
     public static ApiError SessionPolicyInvalid(string reason) => new("MalformedPolicyDocument", 400, reason);
-
-    public static ApiError NodesEnforceNoPolicies(IEnumerable<ulong> nodes) => Validation(
-        $"Not every node supports policies, groups, roles and networks. Either start node {string.Join(", ", nodes)} "
-        + "with this version and without --hold-level, or remove it.");
-
-    public static ApiError NodesLackActions(IEnumerable<ulong> nodes) => Validation(
-        "The policy names an action that not every node supports, or such a condition key or pattern. Either start "
-        + $"node {string.Join(", ", nodes)} with this version and without --hold-level, or leave that part out.");
 
     /// <param name="kind">Such as user or role.</param>
     public static ApiError AccessRecordMissing(string kind, string name) => NoSuchEntity(

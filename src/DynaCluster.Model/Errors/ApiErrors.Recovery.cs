@@ -5,24 +5,6 @@ namespace DynaCluster.Model.Errors;
 /// <summary>Errors from the catalog's rules for backups, restores and exports.</summary>
 public static partial class ApiErrors
 {
-    public static ApiError NodesKnowNoBackups { get; } = BackupsUnavailable(
-        "every node must run this version, without --hold-level. See `dyna status`") with
-    {
-        Code = ErrorCode.BackupsNeedUpgrade,
-    };
-
-    public static ApiError NodeRecordsNothing { get; } = Validation(
-        "The cluster has used backups, but this node does not advertise support for them. Run a newer version on "
-        + "the node, without --hold-level.");
-
-    public static ApiError NodesLackIncrementalBackups { get; } = Validation(
-        "Incremental backups are not supported until every node runs this version, without --hold-level. See "
-        + "`dyna status`.");
-
-    public static ApiError NodeLacksIncrementalBackups { get; } = Validation(
-        "The cluster has used an incremental backup schedule, but this node does not advertise support for that. Run "
-        + "a newer version on the node, without --hold-level.");
-
     public static ApiError ClockTooFarAhead { get; } = Validation(
         "The clock of a partition group is further ahead than --clock-offset-max allows. Check the nodes' clocks, "
         + "and retry a minute after they are right.");

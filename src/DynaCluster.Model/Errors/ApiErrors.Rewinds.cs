@@ -3,30 +3,6 @@ namespace DynaCluster.Model.Errors;
 /// <summary>Errors of rewinds, item histories and default protection.</summary>
 public static partial class ApiErrors
 {
-    public static ApiError NodesKnowNoRewinds { get; } = Validation(
-        "Rewinds and default protection are not supported until every node runs this version, without --hold-level. "
-        + "See `dyna status`.");
-
-    public static ApiError NodeLacksRewinds { get; } = Validation(
-        "The cluster has rewound a table or protects new tables, but this node does not advertise support for that. "
-        + "Run a newer version on the node, without --hold-level.");
-
-    public static ApiError NodesApplyNoRewindDenies { get; } = Validation(
-        "A Deny in your policies applies to items of this table, and a rewind cannot obey it until every node runs "
-        + "this version, without --hold-level. Finish the upgrade, or let a user without such a Deny rewind.");
-
-    public static ApiError NodeAppliesNoRewindDenies { get; } = Validation(
-        "A rewind is running, and this node does not advertise support for its caller's policies. Run a newer version "
-        + "on the node, without --hold-level, or start it when `dyna backup status` shows no rewind.");
-
-    public static ApiError NodesLackAimedRewinds { get; } = Validation(
-        "A rewind with a filter or attributes is not supported until every node runs this version, without "
-        + "--hold-level. See `dyna status`.");
-
-    public static ApiError NodeLacksAimedRewinds { get; } = Validation(
-        "The cluster has run a rewind with a filter or attributes, which this node would ignore. Run a newer version "
-        + "on the node, without --hold-level.");
-
     public static ApiError RewindFilterMisused { get; } = Validation(
         "The filter of a rewind has only a filter expression, with its names and values. Remove its other members.");
 

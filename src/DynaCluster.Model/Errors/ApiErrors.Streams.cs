@@ -49,12 +49,4 @@ public static partial class ApiErrors
 
     public static ApiError TimestampInFuture { get; } = InvalidParameter(
         "Timestamp cannot be in the future. It is in seconds since 1970; use LATEST to read only new records");
-
-    public static ApiError NodesKeepStreamsForADay { get; } = Validation(
-        "The tag dynacluster:stream-retention-hours needs a newer version on every node. Run `dyna status` to see "
-        + "which nodes to upgrade, or to restart without --hold-level.");
-
-    public static ApiError NodeLacksStreamsLevel { get; } = Validation(
-        "The cluster has streams whose shard ids or retention this node would change. Run a newer version on the "
-        + "node, without --hold-level.");
 }

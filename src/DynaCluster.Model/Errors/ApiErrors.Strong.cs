@@ -31,14 +31,6 @@ public static partial class ApiErrors
     public static ApiError MirrorBehind { get; } = Unavailable(
         "This region has not received the table's latest writes yet. Retry when `dyna region status` shows no lag.");
 
-    public static ApiError NodesKnowNoStrongTables { get; } = Validation(
-        "Strongly consistent tables are not available: every node must run this version, without --hold-level. See "
-        + "`dyna status`.");
-
-    public static ApiError NodeLacksStrongTables { get; } = Validation(
-        "The cluster has had a strongly consistent table, but this node does not advertise support for that. Run a "
-        + "newer version on the node, without --hold-level.");
-
     public static ApiError StrongReplicaCount { get; } = Validation($"Unsupported replica count for {StrongTables}.");
 
     public static ApiError WitnessWithoutStrong { get; } = Validation(
@@ -97,10 +89,6 @@ public static partial class ApiErrors
 
     public static ApiError StrongRegionsUnsupported(IEnumerable<string> regions)
         => Validation($"Unsupported Region(s) specified for {StrongTables}: [{string.Join(", ", regions)}].");
-
-    public static ApiError RegionKnowsNoStrongTables(string region) => Validation(
-        $"The region {region} does not support strongly consistent tables. Run this version on all of its nodes, "
-        + "without --hold-level.");
 
     public static ApiError MemberNotConnected(string region, string other) => Validation(
         $"{region} is not connected to {other}. Run `dyna region add {other} --endpoints HOST:GRPCPORT` in {region}.");

@@ -6,21 +6,10 @@ public static partial class ApiErrors
     public static ApiError RangeChanged { get; } =
         Unavailable("A partition group has just split. Retry the request.") with { Code = ErrorCode.RangeChanged };
 
-    public static ApiError NodeLacksElasticity { get; } = Validation(
-        "The cluster has split a group or is evacuating a node, but this node does not advertise support for that. Run "
-        + "a newer version on the node, without --hold-level.");
-
-    public static ApiError NodeLacksManyGroups { get; } = Validation(
-        "The cluster has more than 128 partition groups, but this node does not advertise support for that. Run a "
-        + "newer version on the node, without --hold-level.");
-
-    public static ApiError NodeLacksFiveReplicas { get; } = Validation(
-        "The cluster has five replicas, but this node does not advertise support for that. Run a newer version on the "
-        + "node, without --hold-level.");
-
-    public static ApiError NodeKeepsNoRunRecord { get; } = Validation(
-        "The cluster detects clones and rollbacks, but this node does not advertise support for that. Run a newer "
-        + "version on the node.");
+    /// <param name="holders">Such as "node 2, 3" or "region eu-west-1".</param>
+    public static ApiError FeatureLevelMissing(uint level, string holders) => Validation(
+        $"This needs feature level {level}, which {holders} does not announce. Run the current version there, without "
+        + "--hold-level.");
 
     public static ApiError TaskRejected(FormattableString reason) => Validation(FormattableString.Invariant(reason));
 }

@@ -35,12 +35,6 @@ public static partial class ApiErrors
     public static ApiError TransactionReadsTooMuch { get; } = Validation(
         "Transaction response size cannot exceed 4MB. Read fewer items in one transaction.");
 
-    /// <summary>During an upgrade.</summary>
-    public static ApiError TransactionOfSeveralGroups { get; } = Validation(
-        "The items are in several partition groups, but a node of the cluster runs a version of DynaCluster that does "
-        + "not support such transactions. Upgrade that node, or remove it if it is permanently lost "
-        + "(see `dyna status`)");
-
     public static ApiError TokenMismatch { get; } = new(
         "IdempotentParameterMismatchException", 400,
         "Specified idempotent token was used with different request parameters within the idempotency window");

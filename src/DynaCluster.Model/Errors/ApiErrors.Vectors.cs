@@ -42,18 +42,6 @@ public static partial class ApiErrors
         "The search results exceed the maximum response size of 16 MB. Reduce TopK, or return fewer attributes with "
         + "a ProjectionExpression");
 
-    public static ApiError NodesKnowNoVectorIndexes { get; } = Validation(
-        "Vector indexes are not available: every node must run this version, without --hold-level. See "
-        + "`dyna status`.");
-
-    public static ApiError NodeLacksVectorIndexes { get; } = Validation(
-        "The cluster has had a vector index, but this node does not advertise support for that. Run a newer version "
-        + "on the node, without --hold-level.");
-
-    public static ApiError RegionKnowsNoVectorIndexes(string region) => Validation(
-        $"The region {region} does not support vector indexes. Run this version on all of its nodes, without "
-        + "--hold-level.");
-
     public static ApiError VectorAttributeDefined(string name) => InvalidParameter(
         $"Conflicting attribute definition for '{name}'. An attribute cannot be defined in AttributeDefinitions when "
         + "used as a VectorAttribute.");

@@ -2,7 +2,7 @@ namespace DynaCluster.Model.Errors;
 
 /// <summary>
 /// Identifies an error or a problem that code reacts to, so that its message can be reworded. All others have
-/// <see cref="None"/>. The numbers are sent between nodes and stored; read them with <see cref="ErrorCodes.Of"/>.
+/// <see cref="None"/>. The numbers are sent between nodes and stored.
 /// </summary>
 public enum ErrorCode : uint
 {
@@ -48,8 +48,8 @@ public enum ErrorCode : uint
     /// <summary>The caller is authenticated, but its policies do not allow the action.</summary>
     NotAuthorized = 15,
 
-    /// <summary>Some node's feature level is too low for backups.</summary>
-    BackupsNeedUpgrade = 16,
+    /// <summary>The oldest supported version sends it, and nothing here reacts to it.</summary>
+    Reserved = 16,
 
     JournalMoved = 17,
 

@@ -10,10 +10,8 @@ internal static class ClockQuorum
     public static void Compare(NodeClock clock, ulong self, CatalogSnapshot catalog, IEnumerable<PeerPoll> polls)
     {
         HashSet<ulong> holders = [.. catalog.NodesByReplica.Values];
-
-        // A node that reports no clock is too old to object.
-        List<TimeSpan> ahead = [.. polls.Where(poll => poll.Hello is not null && holders.Contains(poll.Node.Id))
-            .Select(static poll => poll.Clock?.Least ?? TimeSpan.Zero)];
+        List<TimeSpan> ahead = [.. polls.Where(poll => holders.Contains(poll.Node.Id))
+            .Select(static poll => poll.Clock?.Least).OfType<TimeSpan>()];
         if (ahead.Count == 0)
         {
             return; // also if the catalog names no other holder, because this node's copy of it may be old

@@ -1,3 +1,4 @@
+using DynaCluster.Consensus.Links;
 using DynaCluster.Model;
 using DynaCluster.Node.Control;
 using DynaCluster.Protocol;
@@ -24,6 +25,9 @@ public sealed class ClusterClient : IClusterPeer, IDisposable
     private readonly GrpcChannel _channel;
     private readonly Protocol.Cluster.ClusterClient _node;
     private readonly TimeProvider _time;
+
+    /// <summary>The last run at this address that a probe has found to be supported.</summary>
+    private ulong _supportedRun;
 
     /// <param name="address">The other node's node port, as host:port.</param>
     public ClusterClient(string address, TimeProvider time, ChannelTls? tls = null, ulong run = 0)
@@ -61,8 +65,45 @@ public sealed class ClusterClient : IClusterPeer, IDisposable
         (request, options) => _node.HelloAsync(request, options.WithHeaders([new(RunHeader.Name, "0")])),
         new HelloRequest(), Limits.MeetingDuration, token);
 
-    public Task<Greeting> MeetAsync(Greeting own, CancellationToken token)
-        => CallAsync(_node.MeetAsync, own, Limits.MeetingDuration, token);
+    /// <summary>A node calls only those that it has met, so an older program is never met.</summary>
+    public async Task<Greeting> MeetAsync(Greeting own, CancellationToken token)
+    {
+        Greeting peer = await CallAsync(_node.MeetAsync, own, Limits.MeetingDuration, token);
+        return await IsOlderAsync(peer, token) ? throw new IOException($"it {OlderPrograms.Rejection}") : peer;
+    }
+
+    /// <summary>Whether the process at this address, which has sent the greeting, is known to be too old.</summary>
+    public async ValueTask<bool> IsOlderAsync(Greeting peer, CancellationToken token)
+    {
+        if (peer is not { ProgramLevel: 0, IsAdmitted: true } || peer.Run == Volatile.Read(ref _supportedRun))
+        {
+            return false;
+        }
+
+        bool? isOlder = await ProbeProgramAsync(Guid.Parse(peer.ClusterId), token);
+        if (isOlder == false)
+        {
+            Volatile.Write(ref _supportedRun, peer.Run);
+        }
+
+        return isOlder == true;
+    }
+
+    /// <returns>Whether the node's program is too old; null if the node does not tell in time.</returns>
+    public async Task<bool?> ProbeProgramAsync(Guid cluster, CancellationToken token)
+    {
+        using CancellationTokenSource late = new(AnswerDuration, _time);
+        using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(late.Token, token);
+        try
+        {
+            return await OlderPrograms.ProbeAsync(_channel.CreateCallInvoker(), cluster, ending.Token);
+        }
+        catch (RpcException)
+        {
+            token.ThrowIfCancellationRequested();
+            return null;
+        }
+    }
 
     /// <inheritdoc cref="HelloAsync"/>
     public Task<JoinResponse> JoinAsync(JoinRequest request, CancellationToken token)
@@ -113,7 +154,7 @@ public sealed class ClusterClient : IClusterPeer, IDisposable
         new NodeAccess.NodeAccessClient(_channel).ExchangeKeyringAsync, own, s_accessAnswerDuration, token);
 
     public IAsyncEnumerable<CatalogCopy> WatchCatalogAsync(Guid cluster, CancellationToken token)
-        => WatchCatalogAsync(new CatalogWatchRequest { ClusterId = NameOf(cluster), AcceptsKeptStreams = true }, token);
+        => WatchCatalogAsync(new CatalogWatchRequest { ClusterId = NameOf(cluster) }, token);
 
     /// <summary>Returns a copy of the catalog for each change, until the call is cancelled or the connection ends.
     /// </summary>

@@ -129,15 +129,16 @@ public sealed class ClusterEntry(
     /// <summary>
     /// Decides which of two bootstrapping nodes creates the cluster, without comparing addresses. A seed that has not
     /// contacted this node would not wait for it, so it goes first. Two nodes that see each other agree on the order of
-    /// their incarnations. An older seed does not say whom it has seen.
+    /// their incarnations.
     /// </summary>
     private static bool GoesFirst(HelloResponse seed, ByteString own)
-        => (seed.SeenIncarnations.Count > 0 && !seed.SeenIncarnations.Contains(own))
-            || seed.Incarnation.Span.SequenceCompareTo(own.Span) < 0;
+        => !seed.SeenIncarnations.Contains(own) || seed.Incarnation.Span.SequenceCompareTo(own.Span) < 0;
 
     private async Task<NodeIdentity?> JoinAsync(
         string seed, HelloResponse hello, Guid incarnation, CancellationToken token)
     {
+        await new ProgramCheck(new Guid(hello.ClusterId.Span, bigEndian: true), parts.Clients)
+            .RequireAsync([seed], token);
         NodeDefinition node = self.Clone();
         node.Incarnation = ClusterClient.NameOf(incarnation);
         if (HoldsLevel)

@@ -34,6 +34,7 @@ public sealed class ClusterNode : INodeEnvironment, IAsyncDisposable
     private readonly ILoggerFactory _logging;
     private readonly MemberContext _context;
     private readonly ClusterClients _clients;
+    private readonly ProgramCheck _programs;
     private readonly NodeLinks _links;
     private readonly DiskNode _disk;
     private readonly NodeMeter _meter;
@@ -67,6 +68,7 @@ public sealed class ClusterNode : INodeEnvironment, IAsyncDisposable
         settings.Keys.IsAccepted = membership.Port is not null; // the node has just joined
         RecentMetrics = new RecentMetrics(settings.Time);
         _clients = components.AddDisposable(settings.OpenClients(Runs.Run));
+        _programs = new ProgramCheck(Identity.Cluster, _clients);
         _links = components.Add(new NodeLinks(
             Identity.Cluster, Identity.Node, settings.Time, logging.CreateLogger("DynaCluster.Routing"), settings.Tls)
         {
@@ -197,7 +199,9 @@ public sealed class ClusterNode : INodeEnvironment, IAsyncDisposable
     public async Task StartAsync(CancellationToken token, params NodePortService[] more)
     {
         _moreServices = more;
-        await Member.StartAsync(token);
+        await _programs.GuardAsync(
+            Member.StartAsync, () => ProgramCheck.FindDoubtful(_context.Catalog.Current.Nodes.Values, Identity.Node),
+            _settings.Time, token);
         _context.Components.Add(RecentMetrics); // the server starts it when all of its metrics exist
         _context.Components.Start(new ComparisonTask(
             Host, () => new NodeQueries(Identity, _context.Catalog.Current, _clients), _settings.Groups.CheckInterval,
@@ -246,9 +250,12 @@ public sealed class ClusterNode : INodeEnvironment, IAsyncDisposable
         return Member.DisposeAsync();
     }
 
+    /// <inheritdoc cref="ProgramCheck.AdmitsAsync"/>
+    internal Task<bool> AdmitsAsync(Greeting caller, CancellationToken token)
+        => _programs.AdmitsAsync(caller, _context.Events, token);
+
     async Task INodeEnvironment.ListenAsync()
     {
-        _membership.CheckZone(_context.Catalog.Current);
         _port ??= _context.Components.Add(NodeMembership.TakePort(_settings));
         _context.Self.NodeAddress = NodeMembership.AddressOf(_settings, _port);
         List<NodePortService> services = NodePort.ServicesOf(

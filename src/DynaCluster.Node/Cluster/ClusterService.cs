@@ -1,3 +1,4 @@
+using DynaCluster.Consensus.Links;
 using DynaCluster.Protocol;
 using Google.Protobuf;
 using Grpc.Core;
@@ -16,8 +17,11 @@ internal sealed class ClusterService(ClusterNode node, IHostApplicationLifetime 
     public override Task<HelloResponse> Hello(HelloRequest request, ServerCallContext context)
         => Task.FromResult(Member.Fitness.Describe());
 
-    public override Task<Greeting> Meet(Greeting request, ServerCallContext context)
-        => Task.FromResult(Member.Guard.Exchange.Respond(request));
+    public override async Task<Greeting> Meet(Greeting request, ServerCallContext context)
+        => await node.AdmitsAsync(request, context.CancellationToken)
+            ? Member.Guard.Exchange.Respond(request)
+            : throw new RpcException(
+                new Status(StatusCode.FailedPrecondition, $"the caller {OlderPrograms.Rejection}"));
 
     public override async Task<JoinResponse> Join(JoinRequest request, ServerCallContext context)
     {
@@ -39,7 +43,7 @@ internal sealed class ClusterService(ClusterNode node, IHostApplicationLifetime 
             context.CancellationToken, lifetime.ApplicationStopping);
         try
         {
-            await foreach (CatalogCopy copy in Member.Feed.ReadAsync(request.AcceptsKeptStreams, ending.Token))
+            await foreach (CatalogCopy copy in Member.Feed.ReadAsync(ending.Token))
             {
                 await copies.WriteAsync(copy, ending.Token);
             }

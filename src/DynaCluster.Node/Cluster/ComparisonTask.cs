@@ -1,7 +1,6 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Hosting;
-using DynaCluster.Protocol;
 
 namespace DynaCluster.Node.Cluster;
 
@@ -21,8 +20,7 @@ internal sealed class ComparisonTask(
         foreach (ReplicaStatus replica in host.Replicas.Where(IsDue))
         {
             NodeQueries nodes = queries();
-            if (nodes.Catalog.Reaches(FeatureLevels.Repair)
-                && nodes.Catalog.Placements.GetValueOrDefault(replica.Identity.Group) is { Replicas.Count: > 1 } group)
+            if (nodes.Catalog.Placements.GetValueOrDefault(replica.Identity.Group) is { Replicas.Count: > 1 } group)
             {
                 await new GroupComparison(nodes, group, time) { IsPaced = true }.CompareAsync(Stopping);
                 _triedAt[group.Group] = time.GetTimestamp();

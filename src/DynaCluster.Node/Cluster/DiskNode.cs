@@ -82,10 +82,7 @@ public sealed class DiskNode
             LongTailAge = settings.Elasticity.ReplaceAfter is { Ticks: > 0 } age ? age : TimeSpan.MaxValue,
         };
         opened.AddDisposable(new NodeLogThread(_log));
-        _folders = new ReplicaFolders(Path.Combine(folder, "groups"), _log, _resources, time)
-        {
-            Installing = NoteInstalling,
-        };
+        _folders = new ReplicaFolders(Path.Combine(folder, "groups"), _log, _resources, time);
         Probe = new DiskProbe(
             () => DiskProbe.SyncAsync(Path.Combine(folder, "probe")), () => _log.CommitAge, time,
             fault => member.Fatal("The disk probe failed. Restart the node.", fault))
@@ -100,7 +97,7 @@ public sealed class DiskNode
         Links = opened.Add(new PeerLinks(
             identity.Cluster, identity.Node, time, logging.CreateLogger<PeerLinks>(), settings.Certificates)
         {
-            Runs = new PeerRuns(ledger.Run, node => ledger.Current.Others.Any(record => record.Node == node)),
+            Run = ledger.Run,
         });
         _supply = opened.AddDisposable(new DiskReplicaSupply(identity.Cluster, Links.Directory, _log, _folders, time)
         {
@@ -200,14 +197,6 @@ public sealed class DiskNode
         DiskSpace space = DiskSpace.Of(_settings.Folder);
         long unflushed = _member.Replicas.UnflushedBytes;
         return space with { Available = space.Available - unflushed, Occupied = _occupiedAtStart };
-    }
-
-    private void NoteInstalling(uint group)
-    {
-        if (group > _identity.DataGroups)
-        {
-            _settings.Owner.NoteSplitGroup();
-        }
     }
 
     private NodeSettings HostSettings() => new()

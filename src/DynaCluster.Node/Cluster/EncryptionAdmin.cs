@@ -49,7 +49,7 @@ internal sealed class EncryptionAdmin(AdminServiceParts parts)
     public async Task<RotateDataKeysResponse> RotateAsync(RequestOrigin? origin, CancellationToken token)
     {
         CatalogSnapshot catalog = await RefreshAsync(token);
-        if (catalog.Cluster.Encryption is not { } state) // the leader may be too old to know the change
+        if (catalog.Cluster.Encryption is not { } state)
         {
             return new RotateDataKeysResponse { Refusal = ApiErrors.NotEncrypted(ObstacleOf(catalog)).Message };
         }

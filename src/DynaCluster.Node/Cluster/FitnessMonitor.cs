@@ -266,7 +266,7 @@ internal sealed class FitnessMonitor(MemberContext member, Func<CancellationToke
             }
 
             Heard.Note(node.Id);
-            return new PeerPoll(node, hello, hello.ClockUs == 0 ? null : ClockReading.Of(
+            return new PeerPoll(node, hello, ClockReading.Of(
                 sentAt, DateTimeOffset.UnixEpoch.AddMicroseconds(hello.ClockUs), Time.GetElapsedTime(begin)));
         }
         catch (IOException)

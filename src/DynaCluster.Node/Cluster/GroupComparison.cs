@@ -35,14 +35,11 @@ internal sealed class GroupComparison(NodeQueries questions, GroupPlacement plac
             verdicts = verdicts.Intersect(Judge(second)).ToDictionary();
         }
 
-        if (questions.Catalog.Reaches(FeatureLevels.Repair))
+        foreach (ReplicaDigest replica in response.Replicas.Where(one => verdicts.ContainsKey(one.Replica)))
         {
-            foreach (ReplicaDigest replica in response.Replicas.Where(one => verdicts.ContainsKey(one.Replica)))
-            {
-                ReplicaDamage verdict = verdicts[replica.Replica];
-                replica.Damaged = await questions.TryRecordAsync(placement.Group, replica, verdict, token)
-                    && verdict == ReplicaDamage.Outvoted;
-            }
+            ReplicaDamage verdict = verdicts[replica.Replica];
+            replica.Damaged = await questions.TryRecordAsync(placement.Group, replica, verdict, token)
+                && verdict == ReplicaDamage.Outvoted;
         }
 
         return response;

@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using DynaCluster.Consensus.Ports;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
-using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Folders;
 using Microsoft.Extensions.Logging;
@@ -18,6 +17,8 @@ internal sealed record NodeMembership(NodeIdentity Identity, NodeDefinition Defi
     public NodeRebuild? Rebuild { get; init; }
 
     /// <summary>Determines the node's cluster, which may require waiting for other nodes.</summary>
+    /// <exception cref="FolderRefusedException">The cluster rejects the node, or has one that is too old. An existing
+    /// data directory is unchanged.</exception>
     public static async Task<NodeMembership> JoinAsync(
         DiskNodeSettings settings, ILoggerFactory logging, CancellationToken token)
     {
@@ -39,6 +40,14 @@ internal sealed record NodeMembership(NodeIdentity Identity, NodeDefinition Defi
         };
         (NodeIdentity identity, BoundPort? port) =
             await FindIdentityAsync(settings, definition, clients, logging, token);
+        if (port is null) // joining has checked its seed
+        {
+            IEnumerable<string> members = new CatalogCopyFile(settings.Folder, settings.Keys).Load() is { } saved
+                ? ProgramCheck.FindDoubtful(saved.Nodes, identity.Node)
+                : settings.Entry.Seeds;
+            await new ProgramCheck(identity.Cluster, clients).RequireAsync(members, token);
+        }
+
         definition.Id = identity.Node;
         definition.State = NodeState.Active;
         definition.Incarnation = ClusterClient.NameOf(identity.Incarnation);
@@ -112,16 +121,4 @@ internal sealed record NodeMembership(NodeIdentity Identity, NodeDefinition Defi
 
     public static string AddressOf(DiskNodeSettings settings, IPEndPoint bound)
         => NodeAddresses.Format(settings.AdvertisedHost ?? bound.Address.ToString(), bound.Port);
-
-    /// <summary>The catalog's leader checks a change of the zone, unless it runs an earlier version.</summary>
-    /// <exception cref="FolderRefusedException">A zone would have too many replicas of a group.</exception>
-    public void CheckZone(CatalogSnapshot saved)
-    {
-        if (!saved.Reaches(FeatureLevels.Replicas) && saved.Nodes.GetValueOrDefault(Identity.Node) is { } known
-            && NodeRules.CheckZone(known, Definition.Zone, saved.Placements.Values, [.. saved.Nodes.Values])
-                is { } error)
-        {
-            throw new FolderRefusedException(error.Message);
-        }
-    }
 }

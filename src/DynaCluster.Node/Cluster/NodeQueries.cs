@@ -1,7 +1,6 @@
 using DynaCluster.Node.Control;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
-using Grpc.Core;
 
 namespace DynaCluster.Node.Cluster;
 
@@ -57,8 +56,7 @@ internal sealed record NodeQueries(NodeIdentity Identity, CatalogSnapshot Catalo
         }
         catch (IOException e)
         {
-            bool isOlder = e.InnerException is RpcException { StatusCode: StatusCode.Unimplemented };
-            return new NodeInspection { Node = node, Silence = isOlder ? "its version is too old" : e.Message };
+            return new NodeInspection { Node = node, Silence = e.Message };
         }
     }
 

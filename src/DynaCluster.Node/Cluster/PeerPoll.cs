@@ -4,5 +4,5 @@ namespace DynaCluster.Node.Cluster;
 
 /// <summary>The result of one poll of another node.</summary>
 /// <param name="Hello">Null if the node is unreachable, or a different node responds at its address.</param>
-/// <param name="Clock">Null also if the node does not report its clock.</param>
+/// <param name="Clock">Null in the same cases.</param>
 internal sealed record PeerPoll(NodeDefinition Node, HelloResponse? Hello = null, ClockReading? Clock = null);

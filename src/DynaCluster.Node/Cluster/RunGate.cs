@@ -1,4 +1,5 @@
 using System.Globalization;
+using DynaCluster.Consensus.Links;
 using DynaCluster.Node.Runs;
 using DynaCluster.Protocol.Channels;
 using Grpc.Core;
@@ -10,8 +11,9 @@ namespace DynaCluster.Node.Cluster;
 /// met, and almost all calls while the node is held.</summary>
 internal sealed class RunGate(RunGuard guard)
 {
-    private static readonly string s_meet = $"/{Protocol.Cluster.Descriptor.FullName}/Meet";
-    private static readonly string s_hello = $"/{Protocol.Cluster.Descriptor.FullName}/Hello";
+    private static readonly string s_service = $"/{Protocol.Cluster.Descriptor.FullName}/";
+    private static readonly string s_meet = s_service + "Meet";
+    private static readonly string s_hello = s_service + "Hello";
 
     public async Task ServeAsync(HttpContext context, RequestDelegate next)
     {
@@ -22,23 +24,25 @@ internal sealed class RunGate(RunGuard guard)
             return;
         }
 
-        string reason = guard.Doubt?.Text
-            ?? (guard.Exchange.IsAdmitted ? "the nodes have not compared their histories yet" : "the node is starting");
+        string reason = guard.Doubt?.Text ?? (!guard.Exchange.IsAdmitted ? "the node is starting"
+            : RunOf(context.Request) == 0 ? $"the caller {OlderPrograms.Rejection}"
+            : "the nodes have not compared their histories yet");
         context.Response.ContentType = "application/grpc";
         context.Response.Headers.GrpcStatus = ((int)StatusCode.Unavailable).ToString(CultureInfo.InvariantCulture);
         context.Response.Headers.GrpcMessage = Uri.EscapeDataString(reason);
     }
 
-    /// <summary>Joining nodes and earlier versions name no run.</summary>
-    private CancellationToken? Accept(HttpRequest request)
-    {
-        if (request.Path.Value == s_meet)
-        {
-            return CancellationToken.None;
-        }
+    private static ulong RunOf(HttpRequest request)
+        => ulong.TryParse(request.Headers[RunHeader.Name], CultureInfo.InvariantCulture, out ulong run) ? run : 0;
 
-        return ulong.TryParse(request.Headers[RunHeader.Name], CultureInfo.InvariantCulture, out ulong run) && run != 0
-            ? guard.Exchange.Accept(run)
-            : guard.Exchange.IsAdmitted || request.Path.Value == s_hello ? CancellationToken.None : null;
-    }
+    /// <summary>A joining node names no run, and needs only the service Cluster.</summary>
+    private CancellationToken? Accept(HttpRequest request) => (RunOf(request), request.Path.Value ?? "") switch
+    {
+        (_, var path) when path == s_meet => CancellationToken.None,
+        (not 0 and var run, _) => guard.Exchange.Accept(run),
+        (_, var path) when path == s_hello => CancellationToken.None,
+        (_, var path) when guard.Exchange.IsAdmitted && path.StartsWith(s_service, StringComparison.Ordinal)
+            => CancellationToken.None,
+        _ => null,
+    };
 }

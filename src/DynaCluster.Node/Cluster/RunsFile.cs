@@ -39,22 +39,11 @@ public static class RunsFile
             events.RunRecordDamaged(file);
         }
 
-        bool isNoted = false;
-        void Keep(StoredRuns runs)
-        {
-            if (runs.Own is not null && !isNoted)
-            {
-                settings.Owner.NoteRunRecord();
-                isNoted = true;
-            }
-
-            Save(settings.Folder, runs);
-        }
-
         return new RunLedger(
             stored ?? new(), (ulong)settings.Random.NextInt64(1, long.MaxValue),
             runs => Task.Factory.StartNew(
-                () => Keep(runs), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default))
+                () => Save(settings.Folder, runs), CancellationToken.None, TaskCreationOptions.LongRunning,
+                TaskScheduler.Default))
         {
             HasRunBefore = File.Exists(file),
         };

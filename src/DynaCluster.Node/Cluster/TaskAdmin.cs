@@ -1,6 +1,5 @@
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Plans;
-using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Safety;
 
@@ -45,12 +44,6 @@ internal sealed class TaskAdmin(AdminServiceParts parts, RequestOrigin? origin)
 
     public async Task<TaskResponse> ChangeAsync(TopologyChange change, CancellationToken token)
     {
-        // An older leader would not understand the request.
-        if (TaskRules.CheckLevel(parts.View.Current.Nodes.Values, change.Begin?.Kind ?? default) is { } unsupported)
-        {
-            return new() { Refusal = unsupported.Message };
-        }
-
         CatalogResponse response = await parts.ChangeCatalogAsync(new() { Topology = change, Origin = origin }, token);
         await parts.View.WaitForAsync(response.Revision, token);
         return new() { Refusal = response.ErrorMessage, Task = response.Task };

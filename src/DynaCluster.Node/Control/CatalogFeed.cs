@@ -15,8 +15,7 @@ internal sealed class CatalogFeed(CatalogView view, Func<bool> hasReplica, Func<
 
     /// <summary>Returns a whole copy, and then one for each change. It ends when the replica is closed or may be cut
     /// off from its leader, so that the follower moves to a node that may know more.</summary>
-    public async IAsyncEnumerable<CatalogCopy> ReadAsync(
-        bool acceptsKeptStreams, [EnumeratorCancellation] CancellationToken token)
+    public async IAsyncEnumerable<CatalogCopy> ReadAsync([EnumeratorCancellation] CancellationToken token)
     {
         CatalogSnapshot? sent = null;
         while (hasReplica())
@@ -25,7 +24,7 @@ internal sealed class CatalogFeed(CatalogView view, Func<bool> hasReplica, Func<
             CatalogSnapshot now = view.Stored;
             if (now.Map is not null && !ReferenceEquals(now, sent))
             {
-                yield return CatalogCopies.Of(now, sent, acceptsKeptStreams);
+                yield return CatalogCopies.Of(now, sent);
                 sent = now;
             }
 

@@ -27,6 +27,15 @@ internal sealed class NodeAdmission(CatalogView view, IPartitionChannel cluster,
             };
         }
 
+        // A joining node cannot be probed, but a supported version announces at least the level of the cluster.
+        if (request.Node.Level < FeatureLevels.Lowest && catalog.Nodes.Values.Reach(FeatureLevels.Lowest))
+        {
+            return new JoinResponse
+            {
+                Refusal = $"Its version is older than {FeatureLevels.OldestVersion}. Start it with a current one.",
+            };
+        }
+
         NodeDefinition? holder = catalog.Nodes.Values
             .Where(node => node.State == NodeState.Active && node.NodeAddress == request.Node.NodeAddress)
             .MaxBy(static node => node.Id);

@@ -165,9 +165,8 @@ internal sealed class PlacementDriver(
     }
 
     /// <summary>Removes a group's leaving replicas from the catalog once exactly the desired replicas vote. The leader
-    /// must report that membership as committed, because a log lists it before it is durable. An older leader cannot,
-    /// so a majority must also report it: a membership that only the leader's log has may still be truncated. One
-    /// of the staying replicas must be intact, or a leaving one may be the last that is.</summary>
+    /// must report that membership as committed, because a log lists it before it is durable. A majority must
+    /// report it too. One of the staying replicas must be intact, or a leaving one may be the last that is.</summary>
     private async Task SettleAsync(CatalogSnapshot catalog, NodeStatus[] statuses)
     {
         foreach (GroupPlacement placement in catalog.Placements.Values

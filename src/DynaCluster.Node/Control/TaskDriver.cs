@@ -25,11 +25,6 @@ internal sealed class TaskDriver(MemberContext member, IClusterView nodes, IPart
 
     public async Task StepAsync(ClusterLoad load, CancellationToken token)
     {
-        if (TaskRules.CheckLevel(load.Catalog.Nodes.Values) is not null)
-        {
-            return;
-        }
-
         await BeginAsync(load, token);
         foreach (ClusterTask task in Running(load.Catalog))
         {
@@ -181,7 +176,7 @@ internal sealed class TaskDriver(MemberContext member, IClusterView nodes, IPart
 
         SplitResponse response = await cluster.AskAsync(new SplitRequest { Split = issued.Split }, token);
         member.Catalog.Learn(response.Split is { } done ? [done] : []);
-        return ErrorCodes.Of(response.ObstacleCode, response.Obstacle) == ErrorCode.TooManyIndexesToSplit
+        return (ErrorCode)response.ObstacleCode == ErrorCode.TooManyIndexesToSplit
             ? (ClusterTaskState.Cancelled, response.Obstacle)
             : Waiting(response.Obstacle);
     }

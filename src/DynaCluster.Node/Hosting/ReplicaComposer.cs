@@ -145,7 +145,6 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
             Timing = parts.Groups.Timing,
             Time = clock,
             Clock = clock,
-            AllowsClockReset = () => catalog.Current.Reaches(FeatureLevels.Repair),
             Random = parts.Random.Fork(),
             Metrics = Metrics,
             Events = events,

@@ -20,9 +20,6 @@ public sealed class ReplicaFolders(string root, NodeLog log, RocksResources reso
 {
     private const string Incoming = ".incoming";
 
-    /// <summary>Called with a group before the node's log names a new directory for it.</summary>
-    public required Action<uint> Installing { get; init; }
-
     /// <summary>They are in the directory <c>set-aside</c> beside the root.</summary>
     public SetAsideStores SetAside { get; } = new(Path.GetFullPath(Path.Combine(root, "..", "set-aside")));
 
@@ -138,7 +135,6 @@ public sealed class ReplicaFolders(string root, NodeLog log, RocksResources reso
     /// </summary>
     public async Task InstallAsync(ReplicaIdentity identity, FetchedState state)
     {
-        Installing(identity.Group);
         Directory.Move(Path.Combine(root, state.Name + Incoming), Path.Combine(root, state.Name));
         DurableFile.SyncFolder(root);
         await GroupLog.InstallAsync(log, identity, state.Start, state.Name);

@@ -23,11 +23,9 @@ internal sealed class StreamCatalogMaintainer(ReplicaTable replicas, CatalogAuth
             return;
         }
 
-        bool hasLevel = Current.Reaches(FeatureLevels.Streams);
         foreach (IGrouping<uint, StreamDefinition> streams in Current.Streams.GroupBy(static stream => stream.Table))
         {
-            if (hasLevel && Current.Find(streams.Key)?.Definition is { } table
-                && TableRules.HasOutdatedStreamSettings(table))
+            if (Current.Find(streams.Key)?.Definition is { } table && TableRules.HasOutdatedStreamSettings(table))
             {
                 await DecideAsync((edit, now) => TableRules.UpdateStreamSettings(edit, table.Name, now), table, token);
             }

@@ -73,8 +73,8 @@ internal sealed class TableLifecycle(
     /// <summary>An earlier version has stored the tag for consistent indexes without following it.</summary>
     private async Task<bool> AdoptTagsAsync()
     {
-        bool isDone = view.Current.Reaches(FeatureLevels.ConsistentIndexes);
-        foreach (TableEntry table in isDone ? view.Current.Tables : CatalogTables.Empty)
+        bool isDone = view.Current.Map is not null;
+        foreach (TableEntry table in view.Current.Tables)
         {
             isDone &= !ConsistentIndexRules.IsBehindTag(table.Definition)
                 || await DecideAsync(table.Definition, edit => ConsistentIndexRules.AdoptTag(edit, table.Schema.Name));

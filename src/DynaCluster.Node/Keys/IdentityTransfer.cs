@@ -11,10 +11,8 @@ namespace DynaCluster.Node.Keys;
 /// <summary>Exports all identities with their ids and keys, and imports them into another cluster.</summary>
 internal sealed class IdentityTransfer(KeyEditor editor)
 {
-    private const uint Format = 1;
-
-    /// <summary>The format of an export that older versions would misread (hazard I16).</summary>
-    private const uint IamFormat = 2;
+    /// <summary>The format of a new export. Lower ones are read too.</summary>
+    private const uint Format = 2;
 
     /// <summary>An import is stored in several log entries of about this size.</summary>
     private const int BatchBytes = 256 * 1024;
@@ -28,7 +26,7 @@ internal sealed class IdentityTransfer(KeyEditor editor)
     /// <param name="secretOf">Returns null if the secret is lost.</param>
     public static IdentityExport Export(CatalogSnapshot catalog, Func<AccessKeyDefinition, string?> secretOf) => new()
     {
-        Format = s_order.SelectMany(catalog.Access.Of).Any(static one => one.NeedsIamLevel()) ? IamFormat : Format,
+        Format = Format,
         DeletedKeys = { catalog.Identities.DeletedKeys },
         Records =
         {
@@ -52,7 +50,6 @@ internal sealed class IdentityTransfer(KeyEditor editor)
     public async Task<Outcome<AccessChangeResponse>> ImportAsync(
         IdentityExport export, RequestOrigin? origin, CancellationToken token)
     {
-        // The catalog skips deleted keys too, but not if its leader has an earlier version.
         CatalogSnapshot before = editor.State.Catalog.Current;
         HashSet<ExportedKey> skipped = [.. FindDeleted(export, before)];
         ExportedKey[] keys = [.. export.Keys.Where(key => key.Secret.Length > 0 && !skipped.Contains(key))];
@@ -75,9 +72,7 @@ internal sealed class IdentityTransfer(KeyEditor editor)
                 Record = record,
                 Keys = { record.Kind == AccessKind.User ? sealedKeys[record.Name] : [] },
             })];
-        ApiError? error = DryRun(changes) ?? (export.Records.Any(static record => record.NeedsIamLevel())
-            ? editor.State.Catalog.Current.Nodes.Values.Require(FeatureLevels.Iam)
-            : null);
+        ApiError? error = DryRun(changes);
         AccessChanges[] deleted = export.DeletedKeys.Count == 0 ? [] : [new() { DeletedKeys = { export.DeletedKeys } }];
         foreach (AccessChanges batch in Batches(changes).Concat(deleted))
         {
@@ -137,9 +132,9 @@ internal sealed class IdentityTransfer(KeyEditor editor)
     {
         HashSet<string> users =
             [.. export.Records.Where(static one => one.Kind == AccessKind.User).Select(static one => one.Name)];
-        return export.Format is not (Format or IamFormat)
+        return export.Format is 0 or > Format
                 ? ApiErrors.Validation(
-                    $"The file has format {export.Format}, but this version reads {Format} and {IamFormat}. Use a file "
+                    $"The file has format {export.Format}, but this version reads 1 to {Format}. Use a file "
                     + "from `dyna users export`, and the version that wrote it or a later one.")
             : Array.Find(keys, key => !users.Contains(key.User)) is { } stray
                 ? ApiErrors.Validation($"The file has a key of the user {stray.User}, but not that user.")

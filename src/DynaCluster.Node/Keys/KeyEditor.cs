@@ -63,9 +63,7 @@ public sealed class KeyEditor(NodeIdentity identity, AccessState state, Partitio
         AccessCredentials key, AddKeyChange change, RequestOrigin? origin, CancellationToken token,
         bool needsUser = false)
     {
-        Outcome<ulong> sealing = (CheckKey(key) ?? Require(FeatureLevels.Credentials)) is { } error
-            ? error
-            : await SealingKeyAsync(token);
+        Outcome<ulong> sealing = CheckKey(key) is { } error ? error : await SealingKeyAsync(token);
         if (sealing.Error is not null)
         {
             return sealing.Error;
@@ -93,9 +91,7 @@ public sealed class KeyEditor(NodeIdentity identity, AccessState state, Partitio
     /// <summary>Encrypts all secrets with a new sealing key, which also ends all sessions.</summary>
     internal async Task<ApiError?> RotateAsync(RequestOrigin? origin, CancellationToken token)
     {
-        Outcome<ulong> sealing = Require(FeatureLevels.Policies) is { } error
-            ? error
-            : await ShareAsync(state.Keyring.AddNew(), token);
+        Outcome<ulong> sealing = await ShareAsync(state.Keyring.AddNew(), token);
         if (sealing.Error is not null || !await catalog.ConfirmCatalogAsync(token))
         {
             return sealing.Error ?? ApiErrors.CatalogUnconfirmed;
@@ -115,9 +111,7 @@ public sealed class KeyEditor(NodeIdentity identity, AccessState state, Partitio
 
     /// <returns>Null on success; this node's copy of the catalog then shows the change.</returns>
     internal async Task<ApiError?> ChangeAsync(IdentityChange change, RequestOrigin? origin, CancellationToken token)
-        => Require(FeatureLevels.Credentials) ?? (change.Access is null ? null : Require(FeatureLevels.Policies))
-            ?? (AccessRules.NeedsIamLevel(change) ? Require(FeatureLevels.Iam) : null)
-            ?? await PrepareSessionsAsync(change.Access, token)
+        => await PrepareSessionsAsync(change.Access, token)
             ?? (await catalog.ChangeCatalogAsync(new CatalogRequest { Identity = change, Origin = origin }, token))
                 .Error;
 
@@ -152,12 +146,6 @@ public sealed class KeyEditor(NodeIdentity identity, AccessState state, Partitio
         Tls = tls is not null,
         Callers = { state.Refusals.Read() },
     };
-
-    /// <summary>
-    /// The catalog checks the feature level too, but a leader that runs an older version would not understand the
-    /// request.
-    /// </summary>
-    private ApiError? Require(uint level) => state.Catalog.Current.Nodes.Values.Require(level);
 
     /// <summary>The sessions of a provider need a sealing key, which otherwise comes with the first access key.
     /// </summary>

@@ -83,10 +83,7 @@ internal static class KinesisFeeds
     };
 
     private static void Put(EntryWriter writer, RecordKind kind, KinesisFeed feed, IMessage value)
-    {
-        writer.NeedReader(kind.ReaderNeeded());
-        writer.Put(ColumnFamily.Meta, KeyOf(kind, feed), value.ToByteArray());
-    }
+        => writer.Put(ColumnFamily.Meta, KeyOf(kind, feed), value.ToByteArray());
 
     private static List<T> Read<T>(PartitionState state, MessageParser<T> parser, (byte[] Low, byte[] High) range)
         where T : IMessage<T>

@@ -131,10 +131,7 @@ internal static class JournalRecords
         => [.. MetaRecords.Read(state, range, Recording.Parser).Select(static one => one.Record)];
 
     private static void Put(EntryWriter writer, Recording recording)
-    {
-        writer.NeedReader(RecordKind.Recording.ReaderNeeded());
-        writer.Put(ColumnFamily.Meta, KeyOf(recording), recording.ToByteArray());
-    }
+        => writer.Put(ColumnFamily.Meta, KeyOf(recording), recording.ToByteArray());
 
     private static byte[] KeyOf(Recording recording)
     {

@@ -12,11 +12,10 @@ internal sealed class RunCounter(MemberContext member) : BackgroundTask(member.F
 {
     private bool HasPeers => member.Members.Any() || member.Catalog.Current.Regions.Count > 0;
 
-    /// <summary>A run record begins only when every node understands it. A router's directory needs none, because an
-    /// older copy of it lacks nothing that matters.</summary>
-    private bool KeepsRunRecord => member.Ledger.Current.Own is not null
-        || ((member.Self.Storage || member.Self.Replicator) && HasPeers
-            && member.Catalog.Current.Reaches(FeatureLevels.RunRecords));
+    /// <summary>A router's directory needs no run record, because an older copy of it lacks nothing that matters.
+    /// </summary>
+    private bool KeepsRunRecord
+        => member.Ledger.Current.Own is not null || ((member.Self.Storage || member.Self.Replicator) && HasPeers);
 
     public Task CountAsync()
     {

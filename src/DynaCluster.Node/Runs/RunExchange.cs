@@ -109,6 +109,7 @@ internal sealed class RunExchange(MemberContext member, Func<IReadOnlyList<Repli
         Node = member.Self.Id,
         Incarnation = member.Self.Incarnation,
         Run = Ledger.Run,
+        ProgramLevel = FeatureLevels.Supported,
         Address = member.Self.NodeAddress,
         IsAdmitted = IsAdmitted,
         Histories = { Ledger.Records },

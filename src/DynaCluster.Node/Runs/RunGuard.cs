@@ -314,7 +314,7 @@ internal sealed class RunGuard(MemberContext member, Func<IReadOnlyList<ReplicaS
         return member.Members.Any() || Exchange.Stranger is not null ? addresses.OfType<string>().Distinct() : [];
     }
 
-    /// <summary>It uses Hello, to which an earlier version responds too.</summary>
+    /// <summary>It uses Hello, to which a held node responds too.</summary>
     /// <returns>The address at which another process of this node responds; null if there is none.</returns>
     private async Task<string?> ProbeAsync(CancellationToken token)
     {

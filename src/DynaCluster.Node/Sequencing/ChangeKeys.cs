@@ -20,7 +20,7 @@ internal static class ChangeKeys
         => Key(RecordKind.IndexWatermark, table, sourceGroup);
 
     /// <summary>An offset up to which every destination has this group's changes. It is stored like a watermark of the
-    /// catalog's group, which is never a source, so earlier versions ignore it.</summary>
+    /// catalog's group, which is never a source.</summary>
     public static byte[] Delivered(uint table) => Watermark(table, sourceGroup: 0);
 
     public static byte[] Shipping(uint table, uint region) => Key(RecordKind.ShippingPlace, table, region);

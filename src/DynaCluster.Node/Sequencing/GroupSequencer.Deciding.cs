@@ -6,6 +6,7 @@ using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Entries;
+using Google.Protobuf;
 
 namespace DynaCluster.Node.Sequencing;
 
@@ -402,7 +403,7 @@ internal sealed partial class GroupSequencer
         };
         if (control.Definition is { } definition)
         {
-            SchemaChange.Begin(_writer, control.Table, definition);
+            _writer.BeginSchemaChange(new TableVersion(control.Table, definition.Version), definition.ToByteArray());
         }
         else
         {

@@ -45,7 +45,7 @@ internal sealed partial class GroupSequencer : IAsyncDisposable
         {
             Sizes = parts.Sizes,
             Deliveries = parts.Deliveries,
-            MayResetClock = () => MayResetClock,
+            MayResetClock = () => Clock.IsTrusted,
         };
         _deadlineTicks = parts.Time.TimestampFrequency / 1000 * Limits.WriteDeadlineMilliseconds;
         _pacer = new WritePacer(parts.State, parts.Reads, parts.Time, _signal.Set);
@@ -77,10 +77,8 @@ internal sealed partial class GroupSequencer : IAsyncDisposable
     public ClusterTiming Timing => _parts.Timing;
 
     /// <summary>Whether the applied commit clock is in the future, and a marker would set it back.</summary>
-    public bool IsClockResetDue => MayResetClock
+    public bool IsClockResetDue => Clock.IsTrusted
         && HybridClock.IsInFuture(_parts.State.Meta.HighestCommittedAt, Clock.GetUtcNow(), _parts.ClockOffsetMax);
-
-    private bool MayResetClock => Clock.IsTrusted && _parts.AllowsClockReset();
 
     /// <summary>The locks that transactions hold; null if this replica is not serving as leader.</summary>
     public LockTable? Locks => _serving?.Locks;

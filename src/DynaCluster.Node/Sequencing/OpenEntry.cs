@@ -106,7 +106,6 @@ internal sealed class OpenEntry
 
     private void Add(in StagedMutation mutation, uint table)
     {
-        _writer.NeedReader(mutation.Kind.ReaderNeeded(mutation.Key));
         if (mutation.RangeEnd is { } end)
         {
             // The overlay tracks only single keys. Decided transactions are the exception to this check: they are

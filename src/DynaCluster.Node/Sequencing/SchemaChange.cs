@@ -2,8 +2,6 @@ using DynaCluster.Model.Tables;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Entries;
 using DynaCluster.Storage.Partitions;
-using DynaCluster.Storage.Records;
-using Google.Protobuf;
 
 namespace DynaCluster.Node.Sequencing;
 
@@ -34,49 +32,4 @@ internal sealed record SchemaChange
     public required long Index { get; init; }
 
     public required DateTimeOffset At { get; init; }
-
-    /// <summary>Begins the log entry that gives a group a new schema.</summary>
-    public static void Begin(EntryWriter writer, uint table, TableDefinition definition)
-    {
-        writer.BeginSchemaChange(new TableVersion(table, definition.Version), definition.ToByteArray());
-        if (definition.Loading)
-        {
-            writer.NeedReaderOfLoads();
-        }
-
-        if (definition.Global?.Ownership is not null || definition.IsReadOnly)
-        {
-            writer.NeedReaderOfOwners();
-        }
-
-        if (definition.VectorIndexes.Any())
-        {
-            writer.NeedReaderOfVectors();
-        }
-
-        if (definition.Recording is { Rewind: not 0 })
-        {
-            writer.NeedReaderOfRewinds();
-        }
-
-        if (definition.Recording is { IsRewindAimed: true })
-        {
-            writer.NeedReaderOfAimedRewinds();
-        }
-
-        if (definition.Stream is { HasTimedShards: true } || definition.StreamRetention is not null)
-        {
-            writer.NeedReaderOfStreams();
-        }
-
-        if (definition.ConsistentIndexes is not null)
-        {
-            writer.NeedReaderOfConsistentIndexes();
-        }
-
-        if (definition.Recording is not null)
-        {
-            writer.NeedReader(RecordKind.Recording.ReaderNeeded()); // an older leader would record nothing
-        }
-    }
 }

@@ -58,9 +58,6 @@ internal sealed record SequencerParts
     /// <summary>The same clock as <see cref="Time"/>, with the time by which data expires.</summary>
     public required GroupClock Clock { get; init; }
 
-    /// <summary>Whether all nodes can apply an entry that sets the commit clock back.</summary>
-    public required Func<bool> AllowsClockReset { get; init; }
-
     /// <summary>Used only by the sequencer's task.</summary>
     public required Random Random { get; init; }
 

@@ -13,7 +13,7 @@ namespace DynaCluster.Node.Splitting;
 /// <param name="isRebuilding">Whether the replica's store is being copied with new keys (hazard R48).</param>
 internal sealed class GroupSplitter(GroupCore core, Random random, Func<bool> isRebuilding)
 {
-    /// <summary>The only obstacle that does not go away by itself. Older versions compare this text.</summary>
+    /// <summary>The only obstacle that does not go away by itself.</summary>
     public const string TooManyIndexes = "the group has too many indexes for one log entry; delete unused tables";
 
     /// <summary>

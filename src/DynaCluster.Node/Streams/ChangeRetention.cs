@@ -174,11 +174,6 @@ internal sealed class ChangeRetention(PartitionState state, GroupClock clock)
             return end;
         }
 
-        if (isWanted(oldest) && !state.Meta.MayHaveResetClock)
-        {
-            return oldest.Offset;
-        }
-
         ChangeOffset found = end;
         (long low, long high) = (oldest.Offset.Index, end.Index);
         while (low <= high)
@@ -235,7 +230,7 @@ internal sealed class ChangeRetention(PartitionState state, GroupClock clock)
     /// The changes of that period then look older than they are, until they have expired in any case.</summary>
     private long BackdatedMs(long nowMs, TimeSpan period)
     {
-        if (!state.Meta.MayHaveResetClock || JournalRecords.StateOf(state) is not { Reset: { } reset } journal)
+        if (JournalRecords.StateOf(state) is not { Reset: { } reset } journal)
         {
             return 0;
         }

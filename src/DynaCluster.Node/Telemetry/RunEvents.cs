@@ -8,6 +8,10 @@ internal static partial class RunEvents
     [LoggerMessage(EventName = "NodeDoubted", Level = LogLevel.Error, Message = "{Kind}: {Reason}")]
     public static partial void NodeDoubted(this ILogger log, string kind, string reason);
 
+    [LoggerMessage(EventName = "OlderNodeRejected", Level = LogLevel.Warning,
+        Message = "Node {Node} cannot return, because its version is older than {Oldest}. Start it with this version")]
+    public static partial void OlderNodeRejected(this ILogger log, ulong node, string oldest);
+
     [LoggerMessage(EventName = "NodeConfirmed", Level = LogLevel.Warning,
         Message = "An operator has confirmed this node. {Outcome}")]
     public static partial void NodeConfirmed(this ILogger log, string outcome);

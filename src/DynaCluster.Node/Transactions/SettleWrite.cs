@@ -65,7 +65,7 @@ internal sealed class SettleWrite(SettleRequest request, TableVersion[] tables) 
             evaluation.CommitTime = request.Time;
             if (request is { Committed: true, Time: 0 })
             {
-                // A node of an older version does not pass on the coordinator's time.
+                // A decision in an old data directory lacks the coordinator's time.
                 ulong decidedAt = request.DecidedAt != 0 ? request.DecidedAt : _settled.Record.PreparedAt;
                 JournalRecords.NoteInexact(evaluation, decidedAt, evaluation.CommitTime);
             }

@@ -6,8 +6,7 @@ namespace DynaCluster.Placement.Catalog;
 public static class CatalogCopies
 {
     /// <param name="sent">What the receiver has; null: nothing.</param>
-    /// <param name="keepsStreams">False for older receivers, which need all streams whenever one changes.</param>
-    public static CatalogCopy Of(CatalogSnapshot now, CatalogSnapshot? sent, bool keepsStreams = false)
+    public static CatalogCopy Of(CatalogSnapshot now, CatalogSnapshot? sent)
     {
         CatalogCopy copy = new()
         {
@@ -34,7 +33,7 @@ public static class CatalogCopies
         copy.StreamsTold = sent is null || !ReferenceEquals(sent.Streams, now.Streams);
         if (copy.StreamsTold)
         {
-            AddStreams(copy, now.Streams, keepsStreams ? sent?.Streams ?? [] : []);
+            AddStreams(copy, now.Streams, sent?.Streams ?? []);
         }
 
         return copy;

@@ -89,11 +89,7 @@ public sealed class CatalogEdit(CatalogLookup lookup)
         => Find(CatalogKeys.Access(kind, name), AccessRecord.Parser);
 
     /// <summary>The throughput mode that is in effect for a table.</summary>
-    public ThroughputMode ModeOf(TableDefinition table)
-        => CapacityTags.ModeOf(table, Cluster) is var mode and not ThroughputMode.Off
-            && ReadNodes().Reach(FeatureLevels.Capacity)
-            ? mode
-            : ThroughputMode.Off;
+    public ThroughputMode ModeOf(TableDefinition table) => CapacityTags.ModeOf(table, Cluster);
 
     /// <param name="record">Null to delete it.</param>
     public void Store(byte[] key, IMessage? record)

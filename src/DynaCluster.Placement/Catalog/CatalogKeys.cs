@@ -43,7 +43,7 @@ public enum CatalogRecord : byte
     Job = 12,
 
     /// <summary>Followed by the kind u8 and the name.</summary>
-    Access = 13, // equals RecordKinds.AccessRecordMark
+    Access = 13,
 
     /// <summary>Followed by the id of the table or GSI u32 big-endian, and 00 for reads or 01 for writes.</summary>
     ScalingActivities = 14,
@@ -52,9 +52,9 @@ public enum CatalogRecord : byte
     /// <summary>Followed by the UTC day and the table's id, both u32 big-endian.</summary>
     Usage = 16,
 
-    /// <summary>Alone, it marks that the identities need <see cref="FeatureLevels.Iam"/>. Followed by the kind u8
-    /// and a name in upper case, it reserves all spellings of a name that the IAM API has created.</summary>
-    Iam = 17, // equals RecordKinds.IamRecordMark
+    /// <summary>Followed by the kind u8 and a name in upper case, it reserves all spellings of a name that the IAM API
+    /// has created. Old catalogs also have this byte alone, which is ignored.</summary>
+    Iam = 17,
 }
 
 /// <summary>Keys of the catalog's records.</summary>
@@ -88,10 +88,8 @@ public static class CatalogKeys
     public static byte[] Access(AccessKind kind, string name)
         => [(byte)CatalogRecord.Access, unchecked((byte)kind), .. Encoding.UTF8.GetBytes(name)];
 
-    public static ReadOnlySpan<byte> IamMark => [(byte)CatalogRecord.Iam];
-
     public static byte[] IamName(AccessKind kind, string name)
-        => [.. IamMark, unchecked((byte)kind), .. Encoding.UTF8.GetBytes(name.ToUpperInvariant())];
+        => [(byte)CatalogRecord.Iam, unchecked((byte)kind), .. Encoding.UTF8.GetBytes(name.ToUpperInvariant())];
 
     public static byte[] ImportJob(uint id) => Numbered(CatalogRecord.ImportJob, id);
 

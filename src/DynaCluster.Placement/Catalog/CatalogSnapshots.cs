@@ -85,7 +85,6 @@ public sealed class CatalogSnapshots
             Placements = rest.Placements.ToFrozenDictionary(placement => placement.Group),
             NodesByReplica = rest.Placements.SelectMany(placement => placement.Replicas)
                 .ToFrozenDictionary(replica => replica.Replica, replica => replica.Node),
-            SupportsCapacity = rest.Nodes.Reach(FeatureLevels.Capacity),
             LastReplicaId = rest.LastReplicaId,
             Streams = streams,
             Regions = rest.Regions,

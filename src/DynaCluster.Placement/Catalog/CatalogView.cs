@@ -150,18 +150,11 @@ public sealed record CatalogSnapshot
 
     public AccessRecords Access { get; init; } = AccessRecords.Empty;
 
-    /// <summary>False while an older node makes enforcement, scaling and usage records pause.</summary>
-    public bool SupportsCapacity { get; init; }
-
     /// <summary>Another region has seen a later state of this one, so global tables are stopped.</summary>
     public bool IsRolledBack => Cluster.RegionStanding is { Witness.Length: > 0 };
 
-    /// <summary>Whether this copy knows the nodes, and they reach a feature level.</summary>
-    public bool Reaches(uint level) => Nodes.Count > 0 && Nodes.Values.Reach(level);
-
     /// <summary>The throughput mode that is in effect for a table.</summary>
-    public ThroughputMode ModeOf(TableDefinition table)
-        => SupportsCapacity ? CapacityTags.ModeOf(table, Cluster) : ThroughputMode.Off;
+    public ThroughputMode ModeOf(TableDefinition table) => CapacityTags.ModeOf(table, Cluster);
 
     /// <summary>Null: there is none (any more).</summary>
     public StreamDefinition? FindStream(string tableName, string label)

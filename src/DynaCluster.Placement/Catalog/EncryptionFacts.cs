@@ -16,8 +16,6 @@ public static class EncryptionFacts
             ? "Create a key with `dyna encryption keygen`, and start every node with --master-key."
             : Lacking(static node => node.MasterKeys.Count == 0) is { } keyless
                 ? $"Start node {keyless} with --master-key too."
-            : Lacking(static node => !node.Reaches(FeatureLevels.Encryption)) is { } older
-                ? $"Start node {older} without --hold-level."
             : Lacking(node => node.MasterKeys[0] != active[0].MasterKeys[0]) is { } different
                 ? $"Start node {different} with the same --master-key as node {active[0].Id}."
             : null;
@@ -48,7 +46,7 @@ public static class EncryptionFacts
     public static bool MayHaveArchive(this CatalogSnapshot catalog)
         => RecoveryFacts.StorageNodes(catalog.Nodes.Values).Any(node
             => RecoveryFacts.ReportOf(catalog.Recovery, node.Id) is not { } report
-                || ErrorCodes.Of(report.ProblemCode, report.Problem) != ErrorCode.NoArchiveOption)
+                || ErrorCodes.OfStored(report.ProblemCode, report.Problem) != ErrorCode.NoArchiveOption)
             || catalog.HasArchive();
 
     /// <returns>The ARN of the table's customer managed key in this region; empty if it has none.</returns>

@@ -62,8 +62,8 @@ public static class ManagedPolicies
         ["AWSLambdaInvocation-DynamoDB"] = Allowing(StreamReads),
     }.ToFrozenDictionary(StringComparer.Ordinal);
 
-    /// <summary>Whether versions without policy documents also enforce this policy.</summary>
-    public static bool IsKnownToOlderVersions(string name) => name is ReadOnly or FullAccess or Administrator;
+    /// <summary>Whether a user with only this policy needs no record.</summary>
+    public static bool IsBasic(string name) => name is ReadOnly or FullAccess or Administrator;
 
     private static string Allowing(string actions) => $$"""
         {

@@ -13,8 +13,7 @@ public static class Promotions
             ? done
             : null;
 
-    /// <summary>Whether the table may be a replica that was promoted below feature level 22, which stores no claim.
-    /// </summary>
+    /// <summary>Whether the table may be a replica that an earlier version has promoted without a claim.</summary>
     /// <param name="absent">The catalog's absent tables.</param>
     public static bool MayBeUnclaimed(
         this TableDefinition table, ByteString globalId, IEnumerable<TableDefinition> absent)

@@ -32,14 +32,13 @@ public static class RecoveryFacts
     public static ApiError? CheckArchive(RecoveryState state, IReadOnlyCollection<NodeDefinition> nodes)
     {
         ulong id = ArchiveIdOf(state, nodes);
-        return nodes.Require(FeatureLevels.Recovery)
-            ?? StorageNodes(nodes).Where(static node => node.Evacuation != Evacuation.Away).Select(node
-                => ProblemOf(state, id, node.Id) is { } problem
-                ? ApiErrors.BackupsUnavailable(
-                    $"node {node.Id} cannot use the cluster's archive ({problem.TrimEnd('.')}). All storage nodes "
-                    + "need the same --archive, a shared directory or s3://BUCKET/PREFIX, and the permissions or "
-                    + "credentials to write to it")
-                : null).OfType<ApiError>().FirstOrDefault();
+        return StorageNodes(nodes).Where(static node => node.Evacuation != Evacuation.Away).Select(node
+            => ProblemOf(state, id, node.Id) is { } problem
+            ? ApiErrors.BackupsUnavailable(
+                $"node {node.Id} cannot use the cluster's archive ({problem.TrimEnd('.')}). All storage nodes "
+                + "need the same --archive, a shared directory or s3://BUCKET/PREFIX, and the permissions or "
+                + "credentials to write to it")
+            : null).OfType<ApiError>().FirstOrDefault();
     }
 
     /// <returns>EarliestRestorableDateTime in Unix milliseconds; 0 if the first base copy has not started.</returns>

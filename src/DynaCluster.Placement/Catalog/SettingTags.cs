@@ -17,12 +17,4 @@ public static class SettingTags
             => ApiErrors.SettingTagInvalid(key, value, $"{ConsistentIndexes.On} or {ConsistentIndexes.Off}"),
         _ => CapacityTags.Check(key, value),
     };
-
-    /// <summary>Rejects a tag that would have no effect.</summary>
-    public static ApiError? CheckSupport(IEnumerable<TableTag> tags, IEnumerable<NodeDefinition> nodes) => tags
-        .Select(tag => CapacityTags.Includes(tag.Key) ? nodes.Require(FeatureLevels.Capacity)
-            : tag.Key == StreamRetention.Tag ? nodes.Require(FeatureLevels.Streams)
-            : ConsistentIndexes.IsSetIn([tag]) ? nodes.Require(FeatureLevels.ConsistentIndexes)
-            : null)
-        .OfType<ApiError>().FirstOrDefault();
 }

@@ -68,10 +68,8 @@ internal sealed class MovePlan(ClusterLoad load, ICollection<(uint Group, ulong 
            where !_receiving.Contains(target)
            select Move(placement, node.Id, target);
 
-    /// <summary>Not while a node may come back (hazard E28), an older version reports no sizes, or a split makes
-    /// sizes misleading.</summary>
+    /// <summary>Not while a node may come back (hazard E28), or a split makes sizes misleading.</summary>
     private bool MayBalance() => load.Nodes.All(node => !node.TakesReplicas || load.IsUp(node.Id))
-        && !load.Nodes.Any(node => load.StatusOf(node.Id) is { Load: null })
         && !load.Catalog.Placements.Keys.Any(load.IsCleaning);
 
     /// <summary>The fullest node comes first, with the move that brings it closest to the mean. A group with one

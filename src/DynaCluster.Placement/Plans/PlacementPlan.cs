@@ -31,7 +31,7 @@ public static class PlacementPlan
         from forgetful in load.ReplicasOf(placement.Group).SelectMany(static one => one.State.ForgetfulVoters)
         from replica in placement.Replicas
         where replica.Replica == forgetful && placement.Replicas.Count >= ZoneRule.Three
-            && load.IsSteady(placement, except: replica.Node) && load.Catalog.Reaches(FeatureLevels.Repair)
+            && load.IsSteady(placement, except: replica.Node)
         orderby placement.Group
         select new RenewReplicaChange { Group = placement.Group, Epoch = placement.Epoch, Replica = forgetful })
         .FirstOrDefault();

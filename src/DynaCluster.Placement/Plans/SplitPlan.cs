@@ -56,7 +56,7 @@ public sealed class SplitPlan(ElasticitySettings settings, TimeProvider time)
     public string? FindReasonToCancel(CatalogSnapshot catalog, ClusterTask task)
         => (settings.Split, task.Cause) is (SplitMode.Off, SplitCause.Size) or (not SplitMode.On, SplitCause.Heat)
             ? "--split no longer allows it"
-            : SplitRules.FindLimit(catalog.Cluster, catalog.Nodes.Values);
+            : SplitRules.FindLimit(catalog.Cluster);
 
     /// <returns>The task to begin; null if no group should split.</returns>
     public ClusterTask? Next(ClusterLoad load)
@@ -71,8 +71,7 @@ public sealed class SplitPlan(ElasticitySettings settings, TimeProvider time)
         ];
         HotKeys = hot.Where(static one => one.Load.HotHash != 0)
             .ToDictionary(static one => one.Group, static one => one.Load.HotHash);
-        if (settings.Split == SplitMode.Off
-            || SplitRules.FindLimit(load.Catalog.Cluster, load.Catalog.Nodes.Values) is not null)
+        if (settings.Split == SplitMode.Off || SplitRules.FindLimit(load.Catalog.Cluster) is not null)
         {
             return null;
         }

@@ -6,30 +6,9 @@ using DynaCluster.Protocol;
 
 namespace DynaCluster.Placement.Rules;
 
-/// <summary>The rules that need <see cref="FeatureLevels.Iam"/>: IAM's preconditions, policy versions and claims.
-/// </summary>
+/// <summary>The rules of the IAM API and of providers: preconditions, policy versions and claims.</summary>
 public sealed partial class AccessRules
 {
-    private bool _needsIamLevel;
-
-    /// <summary>Whether an older leader would ignore a part of the change (hazard I16). Such a leader rejects policy
-    /// documents that it does not understand.</summary>
-    public static bool NeedsIamLevel(IdentityChange change) => change.Owner.Length > 0
-        || change.Access?.Changes.Any(static one
-            => one.Strict || one.Action >= AccessAction.AddVersion || one.Record?.NeedsIamLevel() == true) == true;
-
-    /// <summary>The mark keeps older versions from joining the cluster, and from applying this change.</summary>
-    private ApiError? MarkIamLevel()
-    {
-        if (!_needsIamLevel)
-        {
-            return null;
-        }
-
-        edit.Store(CatalogKeys.IamMark.ToArray(), new IdentityName { Kind = AccessKind.Provider });
-        return edit.ReadNodes().Require(FeatureLevels.Iam);
-    }
-
     /// <summary>Stores the owner's record, so that deleting its last key does not delete it (hazard I13).</summary>
     private ApiError? CheckOwner(IdentityChange change)
     {
@@ -119,7 +98,7 @@ public sealed partial class AccessRules
         }
 
         PolicyVersions.Store(policy, all, current);
-        return AccessRecordChecks.Check(policy) ?? CheckActions(given) ?? CheckIssuers(given) ?? Put(policy);
+        return AccessRecordChecks.Check(policy) ?? CheckIssuers(given) ?? Put(policy);
     }
 
     /// <param name="record">Its documents are valid.</param>

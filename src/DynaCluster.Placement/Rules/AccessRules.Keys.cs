@@ -58,8 +58,7 @@ public sealed partial class AccessRules
         return user.Keys.Count > Limits.KeysOfUserMax ? ApiErrors.TooManyKeys(user.Name) : null;
     }
 
-    /// <summary>A new user with one of the three original policies gets no record, so earlier versions can serve it.
-    /// </summary>
+    /// <summary>A new user with a basic policy gets no record, and is deleted with its last key.</summary>
     private ApiError? EnsureUser(AddKeyChange change)
     {
         string policy = change.Policy.Length > 0 ? change.Policy : ManagedPolicies.FullAccess;
@@ -76,7 +75,7 @@ public sealed partial class AccessRules
                 : ApiErrors.UserHasOtherPolicy(known.Name, known.Policies);
         }
 
-        if (!ManagedPolicies.IsKnownToOlderVersions(policy))
+        if (!ManagedPolicies.IsBasic(policy))
         {
             return Create(record);
         }

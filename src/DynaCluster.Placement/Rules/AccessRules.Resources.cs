@@ -48,14 +48,13 @@ public sealed partial class AccessRules
         Tags = { table.Tags.ToDictionary(static tag => tag.Key, static tag => tag.Value) },
     };
 
-    /// <summary>Keeps the policy and tags of a table that is being removed, if it may leave backups or streams. A
-    /// cluster that has used neither policies nor an archive keeps none, so that it can still be rolled back.</summary>
+    /// <summary>Keeps the policy and tags of a table that is being removed, if it may leave backups or streams.
+    /// </summary>
     public static void RetainRules(CatalogEdit edit, TableDefinition table)
     {
         AccessRecord rules = RulesOf(table, edit.FindAccess(AccessKind.TablePolicy, AccessRecords.NameOf(table.Id)));
-        if (rules is not { Document: "", Tags.Count: 0 } && edit.ReadNodes().Reach(FeatureLevels.Policies)
-            && (edit.ReadRecovery().ArchiveId != 0
-                || (table.LastStreamLabel.Length > 0 && edit.ReadIdentities().HasPolicies)))
+        if (rules is not { Document: "", Tags.Count: 0 }
+            && (edit.ReadRecovery().ArchiveId != 0 || table.LastStreamLabel.Length > 0))
         {
             CatalogCounters counters = edit.ReadCounters();
             counters.AccessBytes += rules.CalculateSize();
@@ -117,15 +116,14 @@ public sealed partial class AccessRules
     /// <summary>The same for the policy that the table had in a lost cluster. It keeps the ids of its principals, so it
     /// applies to them as soon as they are imported.</summary>
     public ApiError? RestoreResourcePolicy(TableDefinition table, AccessRecord policy)
-        => CheckActions(PolicyDocument.ParseStored(policy.Document, PolicyKind.Resource))
-            ?? Put(new AccessRecord(policy) { Name = AccessRecords.NameOf(table.Id) }) ?? Save();
+        => Put(new AccessRecord(policy) { Name = AccessRecords.NameOf(table.Id) }) ?? Save();
 
     private string TableArn(string table) => $"arn:aws:dynamodb:{edit.Region}:{edit.Account}:table/{table}";
 
     private ApiError? PutResourcePolicy(AccessKind kind, string name, string arn, string text)
     {
         Outcome<PolicyDocument> document = ParseResourcePolicy(text, arn);
-        if ((document.Error ?? CheckActions(document.Value)) is { } invalid)
+        if (document.Error is { } invalid)
         {
             return invalid;
         }

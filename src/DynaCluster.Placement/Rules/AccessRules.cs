@@ -20,10 +20,6 @@ public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Ra
     private readonly Identities _all = edit.ReadIdentities();
     private readonly Dictionary<(AccessKind Kind, string Name), AccessRecord?> _changed = [];
 
-    /// <returns>An error if some node could not compile the policy.</returns>
-    public static ApiError? CheckLevel(IEnumerable<NodeDefinition> nodes, PolicyDocument document)
-        => nodes.Reach(document.Level) ? null : ApiErrors.NodesLackActions(nodes.IdsBelow(document.Level));
-
     /// <summary>The record of a user that has only been given keys, and has no stored record.</summary>
     public static AccessRecord RecordOf(UserDefinition user)
         => new() { Kind = AccessKind.User, Name = user.Name, Id = user.Id, Policies = { user.Policies } };
@@ -32,8 +28,7 @@ public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Ra
     public ApiError? Apply(IdentityChange change)
     {
         _all.CredentialsRequired |= change.RequireCredentials;
-        _needsIamLevel = NeedsIamLevel(change);
-        return edit.ReadNodes().Require(FeatureLevels.Credentials) ?? CheckOwner(change) ?? change.ChangeCase switch
+        return CheckOwner(change) ?? change.ChangeCase switch
         {
             IdentityChange.ChangeOneofCase.AddKey => AddKey(change.AddKey),
             IdentityChange.ChangeOneofCase.DisableKey => DisableKey(change.DisableKey, true),
@@ -41,8 +36,7 @@ public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Ra
             IdentityChange.ChangeOneofCase.DeleteKey => DeleteKey(change.DeleteKey),
             IdentityChange.ChangeOneofCase.Invite => Invite(change.Invite),
             IdentityChange.ChangeOneofCase.RequireCredentials => null,
-            IdentityChange.ChangeOneofCase.Reseal
-                => edit.ReadNodes().Require(FeatureLevels.Policies) ?? Reseal(change.Reseal),
+            IdentityChange.ChangeOneofCase.Reseal => Reseal(change.Reseal),
             IdentityChange.ChangeOneofCase.Access => Apply(change.Access),
             _ => ApiErrors.OperationNotSupported("This change to users or access keys"),
         } ?? Save();
@@ -123,7 +117,7 @@ public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Ra
             Name = given.Name,
             Path = PathOf(given),
             MaxSessionSeconds = given.Kind == AccessKind.Role ? Limits.SessionSecondsDefault : 0,
-            CreatedAtMs = isStrict || given.NeedsIamLevel() ? now.ToUnixTimeMilliseconds() : 0,
+            CreatedAtMs = now.ToUnixTimeMilliseconds(),
             Id = NeedsId(given) || (isStrict && given.Kind != AccessKind.Network) ? NewId(PrefixOf(given.Kind)) : "",
         };
 
@@ -136,7 +130,7 @@ public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Ra
         bool changesTrust = record.Kind == AccessKind.Role && given.Document.Length > 0
             && given.Document != record.Document;
         AccessRecordEdits.Add(record, given);
-        ApiError? error = AccessRecordChecks.Check(record) ?? CheckActions(given);
+        ApiError? error = AccessRecordChecks.Check(record);
         if (error is null && record.Kind == AccessKind.Role && given.Document.Length > 0)
         {
             error = changesTrust && PolicyDocument.Parse(given.Document, PolicyKind.Trust).OpenTrust is { } open
@@ -153,6 +147,7 @@ public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Ra
         if (known is not null)
         {
             (record.ChangedAtMs, record.SessionGeneration) = (known.ChangedAtMs, known.SessionGeneration);
+            record.CreatedAtMs = known.CreatedAtMs; // both clusters may have created the same policy or group
         }
         else if (NeedsId(record))
         {
@@ -168,22 +163,10 @@ public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Ra
                 ? ApiErrors.Validation($"{record.Name} has an invalid id. Export the identities again.")
                 : null)
             ?? AccessRecordChecks.Check(record)
-            ?? CheckActions(record)
             ?? Put(record)
             ?? change.Keys.Where(key => !_all.WasDeleted(record.Id, key.Id) || FindKey(_all, key.Id) is not null)
                 .Select(key => AddKey(new AddKeyChange { User = record.Name, Key = key }))
                 .FirstOrDefault(static error => error is not null);
-    }
-
-    /// <param name="record">Its documents are valid.</param>
-    private ApiError? CheckActions(AccessRecord record) => AccessRecordChecks.DocumentsOf(record)
-        .Select(one => CheckActions(PolicyDocument.Parse(one.Text, one.Kind)))
-        .FirstOrDefault(static error => error is not null);
-
-    private ApiError? CheckActions(PolicyDocument document)
-    {
-        _needsIamLevel |= document.Level >= FeatureLevels.Iam;
-        return CheckLevel(edit.ReadNodes(), document);
     }
 
     private ApiError? Delete(AccessRecord record)
@@ -274,7 +257,6 @@ public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Ra
             }
         }
 
-        ApiError? error = hasStored && !_all.HasPolicies ? edit.ReadNodes().Require(FeatureLevels.Policies) : null;
         _all.HasPolicies |= hasStored;
         bool haveUsersChanged = !_all.Equals(edit.ReadIdentities());
         counters.IdentityRevision += haveUsersChanged ? 0u : 1u; // storing them raises it otherwise
@@ -284,8 +266,6 @@ public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Ra
             edit.Store(_all);
         }
 
-        return error ?? MarkIamLevel() ?? (counters.AccessBytes > Math.Max(bytesBefore, Limits.AccessBytesMax)
-            ? ApiErrors.AccessStoreFull
-            : null);
+        return counters.AccessBytes > Math.Max(bytesBefore, Limits.AccessBytesMax) ? ApiErrors.AccessStoreFull : null;
     }
 }

@@ -11,11 +11,6 @@ public static class CapacityRules
     public static Outcome<CatalogResponse> Apply(
         CatalogEdit edit, CapacityChange change, DateTimeOffset now, Random random)
     {
-        if (edit.ReadNodes().Require(FeatureLevels.Capacity) is { } unsupported)
-        {
-            return unsupported;
-        }
-
         switch (change.ChangeCase)
         {
             case CapacityChange.ChangeOneofCase.Mode:

@@ -18,7 +18,7 @@ public static class ConsistentIndexRules
     /// <summary>Follows a tag that an earlier version has stored as a plain one. Idempotent.</summary>
     public static void AdoptTag(CatalogEdit edit, string name)
     {
-        if (edit.FindTable(name) is { } table && FollowTag(edit, table))
+        if (edit.FindTable(name) is { } table && FollowTag(table))
         {
             edit.Store(table);
         }
@@ -36,11 +36,10 @@ public static class ConsistentIndexRules
     }
 
     /// <summary>A new table has no earlier changes. A backup's definition may have a phase of its own.</summary>
-    internal static void Create(TableDefinition table, CatalogCounters counters)
+    internal static void Create(TableDefinition table)
     {
         bool isSet = ConsistentIndexes.IsSetIn(table.Tags) && !HasOwner(table);
         table.ConsistentIndexes = isSet ? new() { Phase = ConsistencyPhase.On, SinceVersion = table.Version } : null;
-        counters.HasUsedConsistentIndexes |= isSet;
     }
 
     internal static ApiError? CheckTags(TableDefinition table, IEnumerable<TableTag> added)
@@ -52,9 +51,9 @@ public static class ConsistentIndexRules
             : null;
 
     /// <returns>Whether the table has changed.</returns>
-    internal static bool FollowTag(CatalogEdit edit, TableDefinition table)
+    internal static bool FollowTag(TableDefinition table)
     {
-        if (!IsBehindTag(table) || !edit.ReadNodes().Reach(FeatureLevels.ConsistentIndexes))
+        if (!IsBehindTag(table))
         {
             return false;
         }
@@ -63,7 +62,6 @@ public static class ConsistentIndexRules
         table.ConsistentIndexes = ConsistentIndexes.IsSetIn(table.Tags)
             ? new() { Phase = ConsistencyPhase.Enabling, SinceVersion = table.Version }
             : new() { Phase = ConsistencyPhase.Disabling };
-        edit.Store(new CatalogCounters(edit.ReadCounters()) { HasUsedConsistentIndexes = true });
         return true;
     }
 

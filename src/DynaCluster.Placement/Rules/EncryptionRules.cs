@@ -56,7 +56,7 @@ public static class EncryptionRules
         }
 
         NodeDefinition[] active = [.. EncryptionFacts.Active(edit.ReadNodes())];
-        if (node.MasterKeys.Count == 0 || node.Level < FeatureLevels.Encryption)
+        if (node.MasterKeys.Count == 0)
         {
             return ApiErrors.NodeLacksMasterKey(MasterKeys.Format(active[0].MasterKeys[0]));
         }

@@ -96,7 +96,6 @@ public static class IndexRules
     internal static void AssignId(GlobalIndexDefinition index, CatalogCounters counters)
     {
         index.Id = checked(GlobalIndexSchema.FirstId + ++counters.LastGlobalIndex);
-        counters.HasUsedVectorIndexes |= index.Vector is not null;
     }
 
     internal static void Advance(GlobalIndexDefinition index)

@@ -14,11 +14,6 @@ public sealed partial class JobRules
 
     private Outcome<JobResponse> Begin(Job job, BeginJob request)
     {
-        if (job.NeedsBulkPutLevel && edit.ReadNodes().Require(FeatureLevels.BulkPut) is { } unsupported)
-        {
-            return unsupported;
-        }
-
         if (job.BulkPut is not null)
         {
             return BeginBulkPut(job);

@@ -40,8 +40,7 @@ public sealed partial class JobRules
         ClusterDefinition cluster = new(edit.FindCluster()) { DefaultProtection = null };
         if (wanted is not { RecoveryPeriodDays: 0, Schedule: null })
         {
-            ApiError? error = edit.ReadNodes().Require(FeatureLevels.Rewind) is { } unsupported ? unsupported
-                : cluster.IsStretch() ? ApiErrors.DefaultProtectionOfStretch
+            ApiError? error = cluster.IsStretch() ? ApiErrors.DefaultProtectionOfStretch
                 : wanted.RecoveryPeriodDays is < 1 or > Limits.RecoveryPeriodDaysMax ? ApiErrors.RecoveryPeriodInvalid
                 : wanted.Schedule?.IntervalMs > Limits.BackupIntervalMax.TotalMilliseconds ? ApiErrors.ScheduleInvalid
                 : CheckSchedule(wanted.Schedule) ?? UseArchive();

@@ -10,8 +10,7 @@ public sealed partial class JobRules
 {
     private void BeginScheduled(Job job, TableDefinition table)
     {
-        if (table is { BackupSchedule.IsIncremental: true, RecoveryWindow: not null }
-            && edit.ReadNodes().Reach(FeatureLevels.Incremental))
+        if (table is { BackupSchedule.IsIncremental: true, RecoveryWindow: not null })
         {
             job.Backup.Full = job.Id;
             _state.HasUsedFulls = true;

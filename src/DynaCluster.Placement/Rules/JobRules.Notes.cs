@@ -131,7 +131,7 @@ public sealed partial class JobRules
             // If the items differ, earlier times would be restored wrongly. A damaged file only fails the restores that
             // need it, so the rest of the window stays.
             bool differs = job.Parts.Any(
-                static part => ErrorCodes.Of(part.MismatchCode, part.Mismatch) == ErrorCode.ArchiveItemsDiffer);
+                static part => ErrorCodes.OfStored(part.MismatchCode, part.Mismatch) == ErrorCode.ArchiveItemsDiffer);
             (window.Since, window.DifferedAtMs) = differs ? (job.Time, _nowMs) : (window.Since, window.DifferedAtMs);
             window.Mismatch = copy.Compares ? mismatch : window.Mismatch;
             window.WasCompared |= copy.Compares;

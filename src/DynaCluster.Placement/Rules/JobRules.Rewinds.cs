@@ -24,10 +24,7 @@ public sealed partial class JobRules
             return ApiErrors.BackupTableNotFound(job.Table.Name);
         }
 
-        ApiError? error = edit.ReadNodes().Require(FeatureLevels.Rewind) is { } unsupported ? unsupported
-            : job.Rewind.Caller is not null && edit.ReadNodes().Require(FeatureLevels.Claims) is { } old ? old
-            : job.Rewind.Aim is not null && edit.ReadNodes().Require(FeatureLevels.AimedRewind) is { } lack ? lack
-            : RecoveryFacts.CheckRewind(table, job.Rewind, now) is { } invalid ? invalid
+        ApiError? error = RecoveryFacts.CheckRewind(table, job.Rewind, now) is { } invalid ? invalid
             : table.IsGlobal() && !job.Rewind.AllowsGlobal ? ApiErrors.RewindOfGlobalTable
             : FindRewind(table) is { } other ? ApiErrors.RewindInUse(table.Name, other.Id.Name)
             : null;
@@ -40,10 +37,6 @@ public sealed partial class JobRules
         job.Table = table.Clone();
         job.Source = new JobSource { Timeline = _state.Timeline, IsLatest = true };
         job.Rewind.AwaitsRegions = table.IsGlobal();
-        CatalogCounters counters = edit.ReadCounters();
-        counters.HasUsedRewinds = true;
-        counters.HasUsedAimedRewinds |= job.Rewind.Aim is not null;
-        edit.Store(counters);
         return null;
     }
 

@@ -41,7 +41,7 @@ public sealed partial class JobRules(CatalogEdit edit, DateTimeOffset now, Rando
             JobRequest.ActionOneofCase.Retirement => AddRetirement(request.Retirement),
             JobRequest.ActionOneofCase.RegionsArrived => NoteRegionsArrived(request.RegionsArrived),
             JobRequest.ActionOneofCase.DefaultProtection => SetDefaultProtection(request.DefaultProtection),
-            _ => ApiErrors.NodesKnowNoBackups, // an action of a newer version
+            _ => ApiErrors.OperationNotSupported("This change to jobs"), // an action of a newer version
         };
         Save();
         return outcome;
@@ -111,7 +111,7 @@ public sealed partial class JobRules(CatalogEdit edit, DateTimeOffset now, Rando
         table.Version++;
     }
 
-    /// <summary>Binds the cluster to its archive on first use. From then on, older versions cannot join.</summary>
+    /// <summary>Binds the cluster to its archive on first use.</summary>
     private ApiError? UseArchive()
     {
         List<NodeDefinition> nodes = edit.ReadNodes();
@@ -242,11 +242,9 @@ public sealed partial class JobRules(CatalogEdit edit, DateTimeOffset now, Rando
         return new JobResponse();
     }
 
-    private ApiError? CheckSchedule(BackupSchedule? schedule)
+    private static ApiError? CheckSchedule(BackupSchedule? schedule)
         => schedule is not { Keep: >= 1 and <= Limits.ScheduledBackupsKeptMax }
-            || schedule.IntervalMs < Limits.BackupIntervalMin.TotalMilliseconds ? ApiErrors.ScheduleInvalid
-            : schedule.IsIncremental ? edit.ReadNodes().Require(FeatureLevels.Incremental)
-            : null;
+            || schedule.IntervalMs < Limits.BackupIntervalMin.TotalMilliseconds ? ApiErrors.ScheduleInvalid : null;
 
     private Outcome<JobResponse> ChangeSchedule(ScheduleChange change)
     {

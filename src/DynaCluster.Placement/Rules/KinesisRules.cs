@@ -49,7 +49,6 @@ public static class KinesisRules
         else
         {
             destination.SinceVersion = ++table.Version;
-            edit.Store(new CatalogCounters(edit.ReadCounters()) { HasUsedKinesis = true });
         }
 
         edit.Store(table);
@@ -69,11 +68,11 @@ public static class KinesisRules
     }
 
     private static string? ObstacleOf(List<NodeDefinition> nodes)
-        => nodes.Require(FeatureLevels.Kinesis) is { } unsupported ? unsupported.Message
-        : nodes.Find(static node => node is { State: not NodeState.Removed, Storage: true, Kinesis: false }) is { } bare
+        => nodes.Find(static node => node is { State: not NodeState.Removed, Storage: true, Kinesis: false })
+            is { } bare
             ? $"Node {bare.Id} has no Kinesis endpoint. Start every storage node with --kinesis-endpoint, then enable "
                 + "the destination again."
-        : null;
+            : null;
 
     private static ApiError? Enable(TableDefinition table, KinesisChange change)
     {

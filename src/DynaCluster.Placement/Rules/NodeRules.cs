@@ -36,7 +36,7 @@ public static partial class NodeRules
             return;
         }
 
-        if (requiresCredentials && first.Reaches(FeatureLevels.Credentials))
+        if (requiresCredentials)
         {
             edit.Store(new Identities { CredentialsRequired = true });
         }
@@ -58,7 +58,7 @@ public static partial class NodeRules
     {
         NodeDefinition node = change.Node.Clone();
         if ((Check(node) ?? CheckStretch(edit, node) ?? EncryptionRules.CheckNode(edit, node)
-            ?? FeatureGates.CheckNode(edit, node.Level)) is { } error)
+            ?? FeatureGates.CheckNode(edit, node)) is { } error)
         {
             return error;
         }

@@ -280,7 +280,7 @@ public static partial class RegionRules
             return AbsentTable(theirs.Name, global); // it can be made when the name is free
         }
 
-        TableDefinition draft = SharedSettings.WithoutLocalFields(theirs); // an earlier version sends them
+        TableDefinition draft = SharedSettings.WithoutLocalFields(theirs);
         draft.GlobalIndexes.Clear();
         foreach (GlobalIndexDefinition index in theirs.GlobalIndexes.Where(one => one.Status != IndexStatus.Deleting))
         {
@@ -315,11 +315,6 @@ public static partial class RegionRules
 
         edit.StoreAbsent(edit.ReadAbsentTables().Where(absent => !absent.Global.Id.Equals(global.Id)));
         RestoreOwnSettings(edit, made.Value, now, random);
-        if (global.Ownership is not null)
-        {
-            NoteStrongTable(edit);
-        }
-
         return made;
     }
 

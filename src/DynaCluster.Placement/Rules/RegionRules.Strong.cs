@@ -50,13 +50,9 @@ public static partial class RegionRules
     private static RegionDefinition? FindStretch(List<RegionDefinition> regions, IEnumerable<string> zones)
         => regions.Where(StretchFacts.IsStretch).MaxBy(one => one.StretchZones.Intersect(zones).Count());
 
-    /// <summary>An older node would ignore the owner, and accept writes itself (hazard G7).</summary>
+    /// <summary>A region that --hold-level keeps below the lowest level ignores the table (hazard G7).</summary>
     private static ApiError? CheckLevels(CatalogEdit edit, string[] members)
-        => edit.ReadNodes().Require(FeatureLevels.Strong) is { } unsupported ? unsupported
-            : edit.ReadRegions().Find(one => members.Contains(one.Name) && !one.Reaches(FeatureLevels.Strong))
-                is { } old
-            ? ApiErrors.RegionKnowsNoStrongTables(old.Name)
-            : null;
+        => edit.ReadRegions().Where(one => members.Contains(one.Name)).Require(FeatureLevels.Lowest);
 
     /// <summary>Checks the creation or deletion of members in the catalog of the owner.</summary>
     private static ApiError? CheckMembers(CatalogEdit edit, TableDefinition table, UpdateTableChange change)
@@ -134,8 +130,6 @@ public static partial class RegionRules
         {
             CreateReplica(edit, table, member, now, random);
         }
-
-        NoteStrongTable(edit);
     }
 
     private static void Dissolve(CatalogEdit edit, TableDefinition table, UpdateTableChange change)
@@ -160,14 +154,10 @@ public static partial class RegionRules
         }
 
         List<RegionDefinition> regions = edit.ReadRegions();
-        return CheckLevels(edit, []) ?? (global.Others().Where(GlobalTables.IsDestination)
+        return global.Others().Where(GlobalTables.IsDestination)
             .Where(one => global.IsHidden(one) || global.OwnRegion == global.Ownership.Stretch)
             .FirstOrDefault(one => !regions.Exists(region => region.Id == one.RegionId)) is { } stranger
             ? ApiErrors.MemberNotConnected(edit.Region, stranger.Region)
-            : null);
+            : null;
     }
-
-    /// <summary>From now on, the catalog rejects older nodes.</summary>
-    private static void NoteStrongTable(CatalogEdit edit)
-        => edit.Store(new CatalogCounters(edit.ReadCounters()) { HasUsedStrongTables = true });
 }

@@ -13,8 +13,7 @@ public static class SplitRules
     public static Outcome<CatalogResponse> Issue(CatalogEdit edit, GroupSplit planned)
     {
         ClusterDefinition cluster = edit.FindCluster()!; // it is defined before any change
-        List<NodeDefinition> nodes = edit.ReadNodes();
-        if ((TaskRules.CheckLevel(nodes) ?? CheckCount(cluster, nodes)) is { } error)
+        if (CheckCount(cluster) is { } error)
         {
             return error;
         }
@@ -46,17 +45,10 @@ public static class SplitRules
     }
 
     /// <returns>Why the cluster may not have another group; null if it may.</returns>
-    internal static string? FindLimit(ClusterDefinition cluster, IEnumerable<NodeDefinition> nodes)
-        => cluster.Groups.Count >= Limits.DataGroupsMax
-            ? $"the cluster has reached the limit of {Limits.DataGroupsMax} groups"
-            : cluster.Groups.Count >= Limits.DataGroupsOfOlderNodesMax && !nodes.Reach(FeatureLevels.ManyGroups)
-                ? $"node {nodes.IdsBelow(FeatureLevels.ManyGroups).First()} supports only "
-                    + $"{Limits.DataGroupsOfOlderNodesMax} groups; run the current version on all nodes, without "
-                    + "--hold-level"
-                : null;
+    internal static string? FindLimit(ClusterDefinition cluster) => cluster.Groups.Count >= Limits.DataGroupsMax
+        ? $"the cluster has reached the limit of {Limits.DataGroupsMax} groups"
+        : null;
 
-    internal static ApiError? CheckCount(ClusterDefinition cluster, IEnumerable<NodeDefinition> nodes)
-        => FindLimit(cluster, nodes) is { } limit
-            ? ApiErrors.TaskRejected($"No group can split, because {limit}.")
-            : null;
+    internal static ApiError? CheckCount(ClusterDefinition cluster)
+        => FindLimit(cluster) is { } limit ? ApiErrors.TaskRejected($"No group can split, because {limit}.") : null;
 }

@@ -28,10 +28,9 @@ public static partial class TableRules
         CatalogCounters counters = edit.ReadCounters();
         job.Id = ++counters.LastImportJob;
         ImportJob? oldest = job.Id > Limits.ImportJobsMax ? edit.FindImport(job.Id - Limits.ImportJobsMax) : null;
-        if ((oldest is { EndedAtMs: 0 } ? ApiErrors.TooManyImports(oldest.TableName)
-            : edit.ReadNodes().Require(FeatureLevels.Loads)) is { } rejection)
+        if (oldest is { EndedAtMs: 0 })
         {
-            return rejection;
+            return ApiErrors.TooManyImports(oldest.TableName);
         }
 
         edit.Store(counters);

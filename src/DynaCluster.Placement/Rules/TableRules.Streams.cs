@@ -23,8 +23,8 @@ public static partial class TableRules
         => stream.Status == StreamStatus.Disabled
             && now.ToUnixTimeMilliseconds() - stream.DisabledAtMs > (long)retention.TotalMilliseconds;
 
-    /// <summary>Whether a table's stream settings lag behind its tag or the feature level. That happens after an
-    /// upgrade, and if the tag changes while the table is being created.</summary>
+    /// <summary>Whether a table's stream settings are outdated. That happens in old data directories,
+    /// and if the tag changes while the table is being created.</summary>
     public static bool HasOutdatedStreamSettings(TableDefinition table)
         => table.Status is TableStatus.Active or TableStatus.Updating
             && (table.Stream is { HasTimedShards: false } || !IsFollowingTag(table));
@@ -41,16 +41,13 @@ public static partial class TableRules
     /// <returns>Whether the table has changed.</returns>
     private static bool UpdateStreamSettings(CatalogEdit edit, TableDefinition table, DateTimeOffset now)
     {
-        if (!HasOutdatedStreamSettings(table) || !edit.ReadNodes().Reach(FeatureLevels.Streams))
+        if (!HasOutdatedStreamSettings(table))
         {
             return false;
         }
 
-        CatalogCounters counters = edit.ReadCounters();
-        FollowRetentionTag(table, counters, now);
+        FollowRetentionTag(table, now);
         table.Stream?.HasTimedShards = true;
-        counters.HasUsedStreamsLevel = true;
-        edit.Store(counters);
         if (table.LastStreamLabel.Length > 0 && edit.FindStream(table.Name, table.LastStreamLabel) is { } newest)
         {
             newest.Retention = table.StreamRetention;
@@ -65,13 +62,12 @@ public static partial class TableRules
     private static bool IsFollowingTag(TableDefinition table)
         => StreamRetention.HoursOf(table.Tags) == (table.StreamRetention?.Hours ?? StreamRetention.DefaultHours);
 
-    private static void FollowRetentionTag(TableDefinition table, CatalogCounters counters, DateTimeOffset now)
+    private static void FollowRetentionTag(TableDefinition table, DateTimeOffset now)
     {
         if (!IsFollowingTag(table))
         {
             table.StreamRetention =
                 StreamRetention.Change(table.StreamRetention, StreamRetention.HoursOf(table.Tags), now);
-            counters.HasUsedStreamsLevel = true;
         }
     }
 
@@ -116,9 +112,7 @@ public static partial class TableRules
             time = time.AddMilliseconds(1);
         }
 
-        table.Stream = new TableStream { Id = counters.LastStreamId, Label = LabelOf(time), View = view };
-        table.Stream.HasTimedShards = edit.ReadNodes().Reach(FeatureLevels.Streams);
-        counters.HasUsedStreamsLevel |= table.Stream.HasTimedShards;
+        table.Stream = new() { Id = counters.LastStreamId, Label = LabelOf(time), View = view, HasTimedShards = true };
         table.LastStreamLabel = table.Stream.Label;
         var stream = new StreamDefinition
         {

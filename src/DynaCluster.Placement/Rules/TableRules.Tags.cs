@@ -16,14 +16,13 @@ public static partial class TableRules
             return ApiErrors.TableNotFound(change.Table);
         }
 
-        if ((SettingTags.CheckSupport(change.Tags, edit.ReadNodes())
-            ?? ConsistentIndexRules.CheckTags(table, change.Tags) ?? ChangeTags(table.Tags, change)) is { } error)
+        if ((ConsistentIndexRules.CheckTags(table, change.Tags) ?? ChangeTags(table.Tags, change)) is { } error)
         {
             return error;
         }
 
         UpdateStreamSettings(edit, table, now);
-        ConsistentIndexRules.FollowTag(edit, table);
+        ConsistentIndexRules.FollowTag(table);
         edit.Store(table);
         return table;
     }

@@ -30,7 +30,7 @@ public static partial class TableRules
             ?? IndexRules.CheckAttributeDefinitions(table, change) ?? CheckThroughput(table.AsHere(), change)
             ?? IndexRules.CheckGlobalIndexes(table, change) ?? CheckStream(table, change)
             ?? RegionRules.CheckReplicas(edit, table, change, now, seedHold)
-            ?? VectorIndexRules.CheckSupport(edit.ReadNodes(), edit.ReadRegions(), table, change)
+            ?? VectorIndexRules.CheckRegions(edit.ReadRegions(), table, change)
             ?? EncryptionRules.CheckTable(edit, table, change)
             ?? (edit.ModeOf(table) == ThroughputMode.Strict ? UnitChanges.Check(table, change, now) : null);
         if (error is not null)

@@ -24,11 +24,9 @@ public static partial class TableRules
                 : ApiErrors.TableAlreadyExists(existing.Name);
         }
 
-        if ((SettingTags.CheckSupport(change.Draft.Tags, edit.ReadNodes())
-            ?? (change.Draft.VectorIndexes.Any() ? edit.ReadNodes().Require(FeatureLevels.Vector) : null)
-            ?? (change.Draft.Encryption is null ? null : EncryptionRules.Require(edit))) is { } unsupported)
+        if (change.Draft.Encryption is not null && EncryptionRules.Require(edit) is { } unencrypted)
         {
-            return unsupported;
+            return unencrypted;
         }
 
         CatalogCounters counters = edit.ReadCounters();
@@ -64,8 +62,8 @@ public static partial class TableRules
         }
 
         (table.StreamRetention, table.IsChangingStreams) = (null, false); // a backup's definition may have them
-        FollowRetentionTag(table, counters, now);
-        ConsistentIndexRules.Create(table, counters);
+        FollowRetentionTag(table, now);
+        ConsistentIndexRules.Create(table);
         if (table.Stream is { } stream)
         {
             BeginStream(edit, table, stream.View, counters, now);
@@ -185,7 +183,7 @@ public static partial class TableRules
             }
 
             ConsistentIndexRules.Advance(table);
-            ConsistentIndexRules.FollowTag(edit, table); // the tag may have changed while the table was being created
+            ConsistentIndexRules.FollowTag(table); // the tag may have changed while the table was being created
             edit.Store(table);
             SettleStream(edit, table);
         }

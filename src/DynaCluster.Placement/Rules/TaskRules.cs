@@ -19,12 +19,6 @@ public sealed class TaskRules(CatalogEdit edit, DateTimeOffset now)
     private readonly ClusterDefinition _cluster = edit.FindCluster()!; // it is defined before any change
     private readonly List<NodeDefinition> _nodes = edit.ReadNodes();
 
-    public static ApiError? CheckLevel(IEnumerable<NodeDefinition> nodes, ClusterTaskKind kind = default)
-        => nodes.FirstOrDefault(node => !node.Reaches(LevelOf(kind))) is { } old
-            ? ApiErrors.TaskRejected(
-                $"Node {old.Id} does not support this. Run the current version on all nodes, without --hold-level.")
-            : null;
-
     public Outcome<CatalogResponse> Apply(TopologyChange change) => change.ChangeCase switch
     {
         TopologyChange.ChangeOneofCase.IssueSplit => SplitRules.Issue(edit, change.IssueSplit),
@@ -33,9 +27,6 @@ public sealed class TaskRules(CatalogEdit edit, DateTimeOffset now)
         TopologyChange.ChangeOneofCase.Cancel => Cancel(change.Cancel),
         _ => NoteReturn(change.ReturnedNode),
     };
-
-    private static uint LevelOf(ClusterTaskKind kind)
-        => kind == ClusterTaskKind.Replicas ? FeatureLevels.Replicas : FeatureLevels.Elasticity;
 
     private Outcome<CatalogResponse> Begin(ClusterTask task)
     {
@@ -58,7 +49,7 @@ public sealed class TaskRules(CatalogEdit edit, DateTimeOffset now)
             End(other, ClusterTaskState.Cancelled, "an operator took over");
         }
 
-        ApiError? error = CheckLevel(_nodes, task.Kind) ?? task.Kind switch
+        ApiError? error = task.Kind switch
         {
             ClusterTaskKind.Split => BeginSplit(task),
             ClusterTaskKind.Replicas => SetReplicas(task.Replicas),
@@ -89,7 +80,7 @@ public sealed class TaskRules(CatalogEdit edit, DateTimeOffset now)
             : low == high ? ApiErrors.TaskRejected($"Group {task.Group} owns a single hash, and cannot split.")
             : task.Hash != 0 && (task.Hash <= low || task.Hash > high)
                 ? ApiErrors.TaskRejected($"Group {task.Group} can split at a hash from {low + 1:x16} to {high:x16}.")
-            : SplitRules.CheckCount(_cluster, _nodes);
+            : SplitRules.CheckCount(_cluster);
     }
 
     private ApiError? SetReplicas(uint replicas)

@@ -8,26 +8,22 @@ namespace DynaCluster.Placement.Rules;
 /// <summary>The rules that vector indexes have in addition to <see cref="IndexRules"/>.</summary>
 public static class VectorIndexRules
 {
-    /// <summary>An older node or region would maintain a vector index as a GSI (hazard V5).</summary>
-    /// <param name="table">Null if it does not exist yet.</param>
-    /// <returns>Null if the change gives no vector index to a node or region that lacks support.</returns>
-    public static ApiError? CheckSupport(
-        IEnumerable<NodeDefinition> nodes, IEnumerable<RegionDefinition> regions, TableDefinition? table,
-        UpdateTableChange change)
+    /// <summary>A region that --hold-level keeps below the lowest level ignores a table with a vector index (hazard
+    /// V5).</summary>
+    internal static ApiError? CheckRegions(
+        List<RegionDefinition> regions, TableDefinition table, UpdateTableChange change)
     {
-        if (change.CreateIndex?.Vector is null && !(change.Replicas.Count > 0 && table?.VectorIndexes.Any() == true))
+        if (change.CreateIndex?.Vector is null && !(change.Replicas.Count > 0 && table.VectorIndexes.Any()))
         {
             return null;
         }
 
         IEnumerable<string> members = change.CreateIndex?.Vector is null
             ? change.Replicas.Where(static one => one.Action == ReplicaAction.Create).Select(one => one.Replica.Region)
-            : table?.Global?.Others().Where(GlobalTables.IsDestination).Select(static one => one.Region) ?? [];
+            : table.Global?.Others().Where(GlobalTables.IsDestination).Select(static one => one.Region) ?? [];
         bool IsMember(RegionDefinition region) => members.Contains(region.Name)
             || (change.Consistency == StrongTables.Strong && region.IsStretch());
-        return nodes.Require(FeatureLevels.Vector)
-            ?? regions.Where(region => IsMember(region) && !region.Reaches(FeatureLevels.Vector))
-                .Select(static region => ApiErrors.RegionKnowsNoVectorIndexes(region.Name)).FirstOrDefault();
+        return regions.Where(IsMember).Require(FeatureLevels.Lowest);
     }
 
     /// <summary>Whether an added index must stay in the phase that ends so long after UpdateTable. A jump of the clock

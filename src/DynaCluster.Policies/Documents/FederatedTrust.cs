@@ -8,15 +8,14 @@ namespace DynaCluster.Policies.Documents;
 internal static class FederatedTrust
 {
     /// <summary>The issuers of which an Allow admits any subject, or for a shared issuer any tenant.</summary>
-    /// <param name="knowsIds">False for the rule of versions that do not know GitHub's subjects with ids.</param>
-    public static IEnumerable<string> FindUnrestricted(PolicyStatement statement, bool knowsIds = true)
+    public static IEnumerable<string> FindUnrestricted(PolicyStatement statement)
         => from principal in statement.IsDenial ? [] : statement.Principals
            where principal.Kind == PrincipalKind.Federated
                && statement.Actions.Contains(PolicyAction.AssumeWithWebIdentity)
-               && !Array.Exists(statement.Conditions, condition => Restricts(condition, principal.Name, knowsIds))
+               && !Array.Exists(statement.Conditions, condition => Restricts(condition, principal.Name))
            select principal.Name;
 
-    private static bool Restricts(Condition condition, string issuer, bool knowsIds)
+    private static bool Restricts(Condition condition, string issuer)
     {
         SharedIssuer? shared = SharedIssuers.Find(issuer);
         string? claim = condition.Key switch
@@ -28,7 +27,7 @@ internal static class FederatedTrust
         };
         return claim is not null && !condition.Operator.IsNegated
             && (condition.Operator.Kind == OperandKind.String || condition.Operator.Text == "NumericEquals")
-            && condition.Values.All(value => shared?.NamesTenant(claim, value, knowsIds)
+            && condition.Values.All(value => shared?.NamesTenant(claim, value)
                 ?? (claim is not ("aud" or "oaud" or "azp" or "iss") && value.Trim('*').Length > 0));
     }
 }

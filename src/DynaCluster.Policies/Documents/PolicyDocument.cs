@@ -45,10 +45,6 @@ public sealed class PolicyDocument
     /// may be kept or imported, but not written.</summary>
     public string? OpenTrust { get; internal init; }
 
-    /// <summary>Versions below this feature level cannot compile the policy, and treat it as a Deny of everything.
-    /// </summary>
-    public uint Level { get; internal init; }
-
     /// <summary>The actions of DynamoDB or DynaCluster that an Allow names, and that do not exist.</summary>
     public IReadOnlyList<string> UnknownActions { get; internal init; } = [];
 

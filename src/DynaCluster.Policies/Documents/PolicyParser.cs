@@ -16,16 +16,6 @@ internal sealed class PolicyParser(PolicyKind kind)
     /// <summary>Bounds the work for each character that a pattern is matched against.</summary>
     private const int InnerSegmentLengthMax = 128;
 
-    /// <summary>The feature level that accepts unknown actions in an Allow, and the key of auto scaling.</summary>
-    private const uint TolerantLevel = 12;
-
-    /// <summary>The feature level that accepts claims, and Federated and Service principals.</summary>
-    private const uint WebIdentityLevel = 20;
-
-    /// <summary>The feature level that accepts a pattern in which only an @ ends the name of an owner on GitHub.
-    /// </summary>
-    private const uint GitHubIdsLevel = 22;
-
     /// <summary>Operations that have no action of their own, which policies often list all the same.</summary>
     private static readonly string[] s_compositeOperations =
     [
@@ -38,7 +28,6 @@ internal sealed class PolicyParser(PolicyKind kind)
     private readonly HashSet<string> _claims = [];
     private bool _hasVariables;
     private bool _hasProvider;
-    private uint _level;
     private string? _openTrust;
 
     public PolicyDocument Parse(PolicyNode root)
@@ -70,7 +59,6 @@ internal sealed class PolicyParser(PolicyKind kind)
         return new(statements)
         {
             Warnings = _warnings,
-            Level = _level,
             OpenTrust = _openTrust,
             UnknownActions = _unknownActions,
             Claims = _claims,
@@ -119,8 +107,6 @@ internal sealed class PolicyParser(PolicyKind kind)
                 + $"assume the role. To limit that, add a condition on {issuer}:sub.");
         }
 
-        bool needsIds = FederatedTrust.FindUnrestricted(statement, knowsIds: false).Contains(WebClaims.GitHub);
-        _level = Math.Max(_level, needsIds ? GitHubIdsLevel : 0);
         return warnings;
     }
 
@@ -152,7 +138,6 @@ internal sealed class PolicyParser(PolicyKind kind)
         PrincipalElement principals = kind == PolicyKind.Identity
             ? PrincipalElement.None
             : PrincipalElement.Parse(Required(node, "Principal"), kind);
-        _level = Math.Max(_level, principals.IsExternal ? WebIdentityLevel : 0);
 
         // An unknown action may exist in a later version, which must still accept the statement's keys. Likewise,
         // stored policies have AssumeRoleWithWebIdentity with any key, but without a provider (hazard I11).
@@ -199,9 +184,10 @@ internal sealed class PolicyParser(PolicyKind kind)
             : PolicyAction.Find(text) is { } named && (denies || !named.IsDenyOnly) ? [named] : [];
         if (found.Length > 0)
         {
-            _level = Math.Max(_level, found.Min(static action => action.Level));
+            return found;
         }
-        else if (IsComposite(text))
+
+        if (IsComposite(text))
         {
             _warnings.Add($"{text} has no effect, as in DynamoDB. Transactions and PartiQL statements need the actions "
                 + $"of their parts, such as dynamodb:PutItem or dynamodb:PartiQLSelect ({node.Position}).");
@@ -210,8 +196,7 @@ internal sealed class PolicyParser(PolicyKind kind)
         {
             if (service is "dynamodb" or "dynacluster")
             {
-                _level = allows ? Math.Max(_level, TolerantLevel) : throw node.Fault($"There is no action {text}");
-                _unknownActions.Add(text);
+                _unknownActions.Add(allows ? text : throw node.Fault($"There is no action {text}"));
             }
 
             _warnings.Add($"{text} matches no action here. Check its spelling ({node.Position}).");
@@ -289,19 +274,17 @@ internal sealed class PolicyParser(PolicyKind kind)
                 ? ". Use aws:SourceVpce with the name of a network"
                 : text.StartsWith("https://", StringComparison.Ordinal) ? ". Leave out https://"
                 : ""));
-        _level = Math.Max(_level, key.Name == ConditionName.ScalingNamespace ? TolerantLevel : 0);
         return Compile(node, () => NoteClaim(key));
     }
 
     /// <exception cref="FormatException">It is a claim that this kind of policy cannot see.</exception>
     private ConditionKey NoteClaim(ConditionKey key)
     {
-        if (key.Name == ConditionName.Claim && _claims.Add(key.Tag))
+        if (key.Name == ConditionName.Claim && _claims.Add(key.Tag)
+            && kind != PolicyKind.Trust && !WebClaims.IsOfSession(key.Tag))
         {
-            _level = kind == PolicyKind.Trust || WebClaims.IsOfSession(key.Tag)
-                ? Math.Max(_level, WebIdentityLevel)
-                : throw new FormatException(
-                    $"Only a trust policy can use {key.Text}. A session keeps the claims sub and aud, and its tags");
+            throw new FormatException(
+                $"Only a trust policy can use {key.Text}. A session keeps the claims sub and aud, and its tags");
         }
 
         return key;

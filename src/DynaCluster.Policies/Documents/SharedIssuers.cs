@@ -94,8 +94,7 @@ internal sealed record SharedIssuer(string Tenant, string? Subject)
     public string[] Paths { get; init; } = [];
 
     /// <summary>Whether the part of a value before its first wildcard or variable has a tenant's whole name.</summary>
-    /// <param name="knowsIds">Whether the @ of OWNER@ID ends a name.</param>
-    public bool NamesTenant(string claim, string value, bool knowsIds)
+    public bool NamesTenant(string claim, string value)
     {
         int wildcard = value.AsSpan().IndexOfAny('*', '?', '$');
         if (!Subjects.Contains(claim))
@@ -104,7 +103,7 @@ internal sealed record SharedIssuer(string Tenant, string? Subject)
                 : wildcard < 0 && (Names.Contains(claim) || claim == Key);
         }
 
-        char[] ends = knowsIds && SubjectKinds is not null ? [':', '/', '@'] : [':', '/'];
+        char[] ends = SubjectKinds is not null ? [':', '/', '@'] : [':', '/']; // the @ of OWNER@ID ends a name
         string[] parts = (wildcard < 0 ? value + ":" : value[..wildcard]).Split(ends);
         bool isComplete = parts.Length >= Subject?.Split(' ')[0].Split(ends).Length;
         return SubjectKinds is { } kinds ? isComplete && kinds.Contains(parts[0]) : isComplete || wildcard < 0;

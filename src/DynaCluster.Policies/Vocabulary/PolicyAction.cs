@@ -7,29 +7,33 @@ public sealed class PolicyAction
 {
     /// <summary>The actions of DynamoDB's Service Authorization Reference, with or without an operation here.</summary>
     private const string DynamoDbNames = """
-        AssociateTableReplica BatchGetItem BatchWriteItem ConditionCheckItem CreateBackup CreateGlobalTable
-        CreateGlobalTableWitness CreateTable CreateTableReplica DeleteBackup DeleteGlobalTableWitness DeleteItem
-        DeleteResourcePolicy DeleteTable DeleteTableReplica DescribeBackup DescribeContinuousBackups
-        DescribeContributorInsights DescribeEndpoints DescribeExport DescribeGlobalTable DescribeGlobalTableSettings
-        DescribeImport DescribeKinesisStreamingDestination DescribeLimits DescribeReservedCapacity
-        DescribeReservedCapacityOfferings DescribeStream DescribeTable DescribeTableReplicaAutoScaling
-        DescribeTimeToLive DisableKinesisStreamingDestination EnableKinesisStreamingDestination
-        ExportTableToPointInTime GetAbacStatus GetItem GetRecords GetResourcePolicy GetShardIterator ImportTable
-        InjectError ListBackups ListContributorInsights ListExports ListGlobalTables ListImports ListStreams ListTables
-        ListTagsOfResource PartiQLDelete PartiQLInsert PartiQLSelect PartiQLUpdate PurchaseReservedCapacityOfferings
-        PutItem PutResourcePolicy Query ReadDataForReplication ReplicateSettings RestoreTableFromAwsBackup
-        RestoreTableFromBackup RestoreTableToPointInTime Scan SearchVectors StartAwsBackupJob TagResource UntagResource
-        UpdateAbacStatus UpdateContinuousBackups UpdateContributorInsights UpdateGlobalTable UpdateGlobalTableSettings
-        UpdateGlobalTableVersion UpdateItem UpdateKinesisStreamingDestination UpdateTable UpdateTableReplicaAutoScaling
-        UpdateTimeToLive WriteDataForReplication
+        AssociateTableReplica BatchGetItem BatchWriteItem BulkPutItems CancelBulkOperation ConditionCheckItem
+        CreateBackup CreateGlobalTable CreateGlobalTableWitness CreateTable CreateTableReplica DeleteBackup
+        DeleteGlobalTableWitness DeleteItem DeleteResourcePolicy DeleteTable DeleteTableReplica DescribeBackup
+        DescribeBulkOperation DescribeContinuousBackups DescribeContributorInsights DescribeEndpoints DescribeExport
+        DescribeGlobalTable DescribeGlobalTableSettings DescribeImport DescribeKinesisStreamingDestination
+        DescribeLimits DescribeReservedCapacity DescribeReservedCapacityOfferings DescribeStream DescribeTable
+        DescribeTableReplicaAutoScaling DescribeTimeToLive DisableKinesisStreamingDestination DisassociateTableReplica
+        EnableKinesisStreamingDestination ExportTableToPointInTime GetAbacStatus GetItem GetRecords GetResourcePolicy
+        GetShardIterator ImportTable InjectError ListBackups ListBulkOperations ListContributorInsights ListExports
+        ListGlobalTables ListImports ListStreams ListTables ListTagsOfResource PartiQLDelete PartiQLInsert PartiQLSelect
+        PartiQLUpdate PurchaseReservedCapacityOfferings PutItem PutResourcePolicy Query ReadDataForReplication
+        ReplicateSettings RestoreTableFromAwsBackup RestoreTableFromBackup RestoreTableToPointInTime Scan SearchVectors
+        StartAwsBackupJob StartBulkOperation TagResource UntagResource UpdateAbacStatus UpdateContinuousBackups
+        UpdateContributorInsights UpdateGlobalTable UpdateGlobalTableSettings UpdateGlobalTableVersion UpdateItem
+        UpdateKinesisStreamingDestination UpdateTable UpdateTableReplicaAutoScaling UpdateTimeToLive
+        WriteDataForReplication
         """;
 
     private const string OperatorNames = """
-        AcceptInvitation AddRegion ArchiveStatus AuthReport BeginLoad BeginRestore BeginVerify CancelJob ChangeAccess
-        CheckAccess ClusterStatus CreateKey DeleteKey DescribeLoad DisableKey EnableKey ExportIdentities
-        ImportIdentities InviteRegion ListAccess ListJobs ListKeys ListLostClusters ListTransactions Load MetricHistory
-        NoteLoad ReadArchive RegionStatus ReleaseTransaction RemoveNode RemoveRegion ReplaceArchive RequireCredentials
-        RotateKeyring ServerReflectionInfo SetSchedule TransferLeadership VerifyGroup VerifyTable
+        AcceptInvitation AccessPatterns AddRegion ArchiveStatus AuthReport BeginLoad BeginRestore BeginRewind BeginTask
+        BeginVerify CancelJob CancelTask CapacityStatus ChangeAccess CheckAccess ClusterStatus ConfirmNode CreateKey
+        DeleteKey DescribeLoad DisableKey DiscardTable EnableKey EncryptionStatus ExportIdentities HeatMap HotKeys
+        ImportIdentities InspectNodes InviteRegion ListAccess ListJobs ListKeys ListLostClusters ListTransactions Load
+        MetricHistory NoteLoad PromoteTable ReadArchive ReadHistory ReadRewind RecentRequests RegionStatus RejoinRegion
+        ReleaseTransaction RemoveNode RemoveRegion ReplaceArchive RequireCredentials ResetPatterns RetireCluster
+        RotateDataKeys RotateKeyring ServerReflectionInfo SetDefaultProtection SetLogLevel SetSchedule SetThroughputMode
+        TransferLeadership Usage VerifyGroup VerifyTable
         """;
 
     private const string ScalingNames = """
@@ -63,24 +67,16 @@ public sealed class PolicyAction
         ListUserTags ListUsers ListVirtualMFADevices
         """;
 
-    private static readonly FrozenDictionary<string, PolicyAction> s_byName = new (string Id, string All, uint Level)[]
+    /// <summary>A new action needs a feature level, because a version that lacks it treats a policy which denies it as
+    /// a Deny of everything.</summary>
+    private static readonly FrozenDictionary<string, PolicyAction> s_byName = new (string Id, string All)[]
     {
-        ("dynamodb", DynamoDbNames, 0), ("dynacluster", OperatorNames, 0), ("s3", "GetObject ListBucket PutObject", 0),
-        ("sts", "AssumeRole AssumeRoleWithWebIdentity TagSession", 0), ("application-autoscaling", ScalingNames, 0),
-        ("dynacluster", "CapacityStatus HeatMap HotKeys SetThroughputMode Usage", 7),
-        ("dynacluster", "EncryptionStatus RotateDataKeys", 8),
-        ("dynacluster", "BeginTask CancelTask", 11),
-        ("dynacluster", "ConfirmNode RejoinRegion RetireCluster", 15),
-        ("dynamodb", "BulkPutItems CancelBulkOperation DescribeBulkOperation ListBulkOperations", 16),
-        ("dynamodb", "DisassociateTableReplica StartBulkOperation", 16),
-        ("dynacluster", "PromoteTable DiscardTable", 17),
-        ("dynacluster", "BeginRewind InspectNodes ReadHistory ReadRewind SetDefaultProtection SetLogLevel", 19),
-        ("dynacluster", "AccessPatterns RecentRequests ResetPatterns", 21),
-        ("iam", IamNames, 0), ("iam", IamReadNames, 0),
-        ("kinesis", "DescribeStream DescribeStreamSummary PutRecord PutRecords", 0),
-        ("dax", "BatchGetItem BatchWriteItem ConditionCheckItem DeleteItem GetItem PutItem Query Scan UpdateItem", 0),
-    }.SelectMany(static service => Words(service.All)
-            .Select(name => new PolicyAction(service.Id, name) { Level = service.Level }))
+        ("dynamodb", DynamoDbNames), ("dynacluster", OperatorNames), ("s3", "GetObject ListBucket PutObject"),
+        ("sts", "AssumeRole AssumeRoleWithWebIdentity TagSession"), ("application-autoscaling", ScalingNames),
+        ("iam", IamNames), ("iam", IamReadNames),
+        ("kinesis", "DescribeStream DescribeStreamSummary PutRecord PutRecords"),
+        ("dax", "BatchGetItem BatchWriteItem ConditionCheckItem DeleteItem GetItem PutItem Query Scan UpdateItem"),
+    }.SelectMany(static service => Words(service.All).Select(name => new PolicyAction(service.Id, name)))
         .ToFrozenDictionary(static action => action.Name, StringComparer.OrdinalIgnoreCase);
 
     private PolicyAction(string service, string name)
@@ -120,9 +116,6 @@ public sealed class PolicyAction
 
     /// <summary>With its service, as in dynamodb:PutItem.</summary>
     public string Name { get; }
-
-    /// <summary>Versions below this feature level cannot compile a policy that names the action.</summary>
-    public uint Level { get; private init; }
 
     /// <summary>Ignores case. Returns null if there is no such action.</summary>
     public static PolicyAction? Find(string name) => s_byName.GetValueOrDefault(name);

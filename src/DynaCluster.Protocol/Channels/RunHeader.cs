@@ -5,7 +5,7 @@ namespace DynaCluster.Protocol.Channels;
 /// <summary>Names the calling process in each call between nodes, unless the call has the header already.</summary>
 public sealed class RunHeader(ulong run, HttpMessageHandler transport) : DelegatingHandler(transport)
 {
-    /// <summary>Its value is a decimal number. Earlier versions send none, which is the same as 0.</summary>
+    /// <summary>Its value is a decimal number. It is 0 until the node has joined.</summary>
     public const string Name = "dyna-run";
 
     private readonly string _value = run.ToString(CultureInfo.InvariantCulture);

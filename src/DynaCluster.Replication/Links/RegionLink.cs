@@ -117,10 +117,14 @@ internal sealed record LinkHealth(string Problem, TimeSpan RoundTrip, long Clock
     /// <summary>The problem of a region that responds and is intact, while this one must rejoin.</summary>
     public const string OwnRollback = "nothing is exchanged, because this region was rolled back";
 
+    /// <summary>The problem of a region whose responses lack accepts_partial, which supported versions set.</summary>
+    public const string OlderProgram = "nothing is exchanged, because the region runs a version older than "
+        + $"{FeatureLevels.OldestVersion}. Upgrade it";
+
     public bool IsReachable => Problem.Length == 0;
 
     /// <summary>The last call found no intact region at the recorded endpoints.</summary>
-    public bool IsVacant => Problem is not ("" or NotContactedYet or OwnRollback or OwnClone);
+    public bool IsVacant => Problem is not ("" or NotContactedYet or OwnRollback or OwnClone or OlderProgram);
 
     /// <summary>The region responds, but must rejoin before anything is exchanged with it.</summary>
     public bool IsRolledBack { get; init; }

@@ -14,10 +14,9 @@ internal sealed class TokenHandover(ReplicatorParts parts, TableDefinition table
     /// <summary>For each group, the commit time in milliseconds before which all of its tokens are sent.</summary>
     private readonly ConcurrentDictionary<uint, long> _sentBefore = new();
 
-    /// <summary>False if the successor must look tokens up here, because a node on either side has an earlier version,
-    /// or had one when it stored a token.</summary>
-    public bool IsPossible { get; private set; } =
-        parts.Catalog.Current.Reaches(FeatureLevels.Claims) && successor.Reaches(FeatureLevels.Claims);
+    /// <summary>False if the successor must look tokens up here, because an earlier version has stored one without its
+    /// table.</summary>
+    public bool IsPossible { get; private set; } = true;
 
     /// <summary>Stores tokens in the groups that would decide their retries.</summary>
     /// <param name="id">The table's id in this cluster.</param>
@@ -29,7 +28,7 @@ internal sealed class TokenHandover(ReplicatorParts parts, TableDefinition table
             return ApiErrors.GatewayCallMalformed("its tokens");
         }
 
-        if (parts.GatewayClient.Map is not { } map || !parts.Catalog.Current.Reaches(FeatureLevels.Claims))
+        if (parts.GatewayClient.Map is not { } map)
         {
             return ApiErrors.NotApplied;
         }

@@ -20,7 +20,7 @@ internal sealed class RegionIntroduction(ReplicatorParts parts, RegionTrust trus
     {
         InvitationToken invitation = Invitations.Create(OwnRegion.Of(parts.Catalog.Current, trust));
         IdentityChange change = new() { Invite = Invitations.HashOf(invitation.Secret) };
-        string? refusal = WhyNoInvitations() ?? await ChangeAsync(new CatalogRequest { Identity = change }, token);
+        string? refusal = trust.Own is null ? NeedsCertificates : await ChangeAsync(new() { Identity = change }, token);
         return refusal is null ? new() { Invitation = Invitations.Format(invitation) } : new() { Refusal = refusal };
     }
 
@@ -33,7 +33,7 @@ internal sealed class RegionIntroduction(ReplicatorParts parts, RegionTrust trus
                 "The invitation is incomplete or invalid. Copy the whole token that `dyna region invite` printed.");
         }
 
-        return WhyNoInvitations() is { } refusal ? Reject(refusal) : await AddAsync(requested, invitation, token);
+        return trust.Own is null ? Reject(NeedsCertificates) : await AddAsync(requested, invitation, token);
     }
 
     /// <summary>
@@ -112,10 +112,6 @@ internal sealed class RegionIntroduction(ReplicatorParts parts, RegionTrust trus
         region.Authorities.Clear();
         return region;
     }
-
-    private string? WhyNoInvitations() => trust.Own is null
-        ? NeedsCertificates
-        : parts.Catalog.Current.Nodes.Values.Require(FeatureLevels.Credentials)?.Message;
 
     /// <returns>A note for the operator about each pair of regions that could not be connected.</returns>
     private async Task<List<string>> IntroduceOthersAsync(

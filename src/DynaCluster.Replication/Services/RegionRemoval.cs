@@ -24,17 +24,13 @@ internal sealed class RegionRemoval(ReplicatorParts parts, RegionTrust trust)
             return response;
         }
 
-        // The catalog checks this too, unless its leader runs an earlier version.
         string[] incomplete = [.. catalog.GlobalTables.Values.Select(static table => table.Definition)
             .Where(table => request.Lost && table.Global.Find(region.Id) is not null
                 && table.Global.IsStranded(without: region.Id))
             .Select(static table => table.Name).Order(StringComparer.Ordinal)];
         RemoveRegionChange change =
             new() { Name = region.Name, Lost = request.Lost, AcceptsIncomplete = request.AcceptsIncomplete };
-        ApiError? error = incomplete.Length > 0 && !request.AcceptsIncomplete
-            ? ApiErrors.ReplicasIncomplete(region.Name, incomplete)
-            : (await parts.Client.ChangeCatalogAsync(new CatalogRequest { RemoveRegion = change }, token)).Error;
-        if (error is not null)
+        if ((await parts.Client.ChangeCatalogAsync(new() { RemoveRegion = change }, token)).Error is { } error)
         {
             return new RemoveRegionResponse { Refusal = error.Message };
         }
@@ -74,8 +70,7 @@ internal sealed class RegionRemoval(ReplicatorParts parts, RegionTrust trust)
         }
 
         response.Warnings.Add(views.Where(static view => view.Reaches is null).Select(view
-            => $"{view.Region} could not confirm that {lost.Name} is unreachable, because it does not respond or runs "
-                + "an earlier version."));
+            => $"{view.Region} could not confirm that {lost.Name} is unreachable, because it does not respond."));
         return response;
     }
 
@@ -95,7 +90,7 @@ internal sealed class RegionRemoval(ReplicatorParts parts, RegionTrust trust)
         {
             RegionHello hello = new() { Region = own, Leaves = true, Runs = new RollbackDetector(parts).Present() };
             RegionHelloResponse left = await client.HelloAsync(hello, token);
-            if (left.Refusal.Length > 0 && ErrorCodes.Of(left.RefusalCode, left.Refusal) != ErrorCode.RegionNotFound)
+            if (left.Refusal.Length > 0 && (ErrorCode)left.RefusalCode != ErrorCode.RegionNotFound)
             {
                 response.Notes.Add(Advice(left.Refusal));
             }

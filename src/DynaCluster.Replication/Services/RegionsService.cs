@@ -23,13 +23,6 @@ internal sealed class RegionsService(RegionsServiceParts parts)
     /// <summary>Registers or removes the calling region, or only returns this region's definition.</summary>
     public async Task<RegionHelloResponse> HelloAsync(RegionHello hello, CancellationToken token)
     {
-        // A catalog leader that runs an older version would ignore the invitation.
-        if (!hello.Invitation.IsEmpty
-            && parts.Role.Catalog.Current.Nodes.Values.Require(FeatureLevels.Credentials) is { } unsupported)
-        {
-            return new RegionHelloResponse { Refusal = unsupported.Message };
-        }
-
         if (hello.Region is { } region)
         {
             // Without run records, a hello may also introduce a third region.
@@ -80,13 +73,20 @@ internal sealed class RegionsService(RegionsServiceParts parts)
     public async Task<SyncResponse> SyncAsync(SyncRequest request, CancellationToken token)
     {
         RegionLink link = Find(request.Region.Id, request.Region.ClusterId);
+        if (!request.AcceptsPartial)
+        {
+            throw new RpcException(new Status(
+                StatusCode.FailedPrecondition,
+                $"nothing is exchanged with a version older than {FeatureLevels.OldestVersion}. Upgrade this region"));
+        }
+
         if (MayExchange(link, request.Runs))
         {
             GlobalTableNews[] heard =
                 parts.Gossip.Hear(link, request.Tables.Concat(request.OwnedTables), request.IsPartial);
             await parts.Gossip.LearnAsync(link, request.Region, token); // its endpoints may have changed
             await parts.Gossip.MergeAsync(heard, token);
-            foreach (GlobalTableNews news in request.IsPartial || !request.AcceptsPartial ? heard : [])
+            foreach (GlobalTableNews news in request.IsPartial ? heard : [])
             {
                 parts.Gossip.Busy.Note(news.Definition.Global.Id, isAsked: true);
             }

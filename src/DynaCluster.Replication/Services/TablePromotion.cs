@@ -12,19 +12,13 @@ namespace DynaCluster.Replication.Services;
 /// also responds to the same question from other regions (hazard G26).</summary>
 internal sealed class TablePromotion(ReplicatorParts parts, RegionLinks links)
 {
-    private const string TooOld = "is too old to respond, because it is below feature level 22";
-
     private CatalogSnapshot Catalog => parts.Catalog.Current;
 
     private uint Own => RegionId.Of(Catalog.Cluster.Region);
 
-    /// <summary>An older leader of the catalog would take every step for a whole promotion.</summary>
-    private bool StoresClaims => Catalog.Reaches(FeatureLevels.Claims);
-
     public async Task<PromoteTableResponse> PromoteAsync(string name, CancellationToken token)
     {
-        bool storesClaims = StoresClaims;
-        Outcome<Promotion> claim = storesClaims ? await ClaimAsync(name, token) : await DraftAsync(name, token);
+        Outcome<Promotion> claim = await ClaimAsync(name, token);
         if (claim.Error is { } error)
         {
             return new() { Refusal = error.Message };
@@ -36,8 +30,7 @@ internal sealed class TablePromotion(ReplicatorParts parts, RegionLinks links)
             return new() { Refusal = ApiErrors.PromotedElsewhere(name, rival).Message };
         }
 
-        PromoteTableChange change = new() { Table = name, Claim = claim.Value.Claim };
-        change.Step = storesClaims ? PromotionStep.Finish : PromotionStep.Unspecified;
+        PromoteTableChange change = new() { Table = name, Step = PromotionStep.Finish, Claim = claim.Value.Claim };
         return (await ChangeAsync(change, token)).Error is { } failure
             ? new() { Refusal = failure.Message }
             : new() { Doubts = { others.Doubts } };
@@ -57,9 +50,9 @@ internal sealed class TablePromotion(ReplicatorParts parts, RegionLinks links)
     public async Task<ClaimsResponse> RespondAsync(ClaimsRequest request, CancellationToken token)
     {
         ClaimsResponse failed = new() { Refusal = "cannot respond, because its catalog is unavailable" };
-        if (!StoresClaims || !await parts.Client.RefreshCatalogAsync(token))
+        if (!await parts.Client.RefreshCatalogAsync(token))
         {
-            return StoresClaims ? failed : new() { Refusal = TooOld };
+            return failed;
         }
 
         ClaimsResponse response = new();
@@ -109,12 +102,6 @@ internal sealed class TablePromotion(ReplicatorParts parts, RegionLinks links)
         return claimed.Error is { } error ? error : claimed.Value.Promotion;
     }
 
-    private async Task<Outcome<Promotion>> DraftAsync(string name, CancellationToken token)
-        => !await parts.Client.RefreshCatalogAsync(token) ? ApiErrors.CatalogUnconfirmed
-        : !Catalog.Reaches(FeatureLevels.Strong) ? ApiErrors.NoMirror(name) // an older leader lacks the change
-        : Catalog.Find(name)?.Definition is { } table ? ClaimOf(table)
-        : ApiErrors.TableNotFound(name);
-
     private async Task<Outcome<TableDefinition>> ChangeAsync(PromoteTableChange change, CancellationToken token)
         => await parts.Client.ChangeCatalogAsync(new CatalogRequest { PromoteTable = change }, token);
 
@@ -131,8 +118,6 @@ internal sealed class TablePromotion(ReplicatorParts parts, RegionLinks links)
                 .ToDictionary(static one => one.Name, static one => one.Claim.GlobalId));
             return (link, request.Tables.Count == 0 ? new() : await AskAsync(link, request, token));
         }));
-        string[] own = StoresClaims ? [] :
-            [$"{Catalog.Cluster.Region} cannot tell others of its promotion, because it is below feature level 22."];
         return
         [
             .. from table in tables
@@ -150,7 +135,6 @@ internal sealed class TablePromotion(ReplicatorParts parts, RegionLinks links)
                        let doubt = DoubtOf(one.Response, table.Name)
                        where doubt.Length > 0
                        select $"{one.Name} {doubt}.",
-                       own,
                    },
                },
         ];
@@ -161,7 +145,7 @@ internal sealed class TablePromotion(ReplicatorParts parts, RegionLinks links)
         => response.Owned.Contains(table)
             ? "accepts writes to the table whenever its stretch cluster runs, until you remove that cluster there too"
         : response.Unclaimed.Contains(table)
-            ? "has a writable table of this name, which it may have promoted below feature level 22"
+            ? "has a writable table of this name, which an earlier version may have promoted"
         : response.Refusal;
 
     private static async Task<ClaimsResponse> AskAsync(RegionLink link, ClaimsRequest request, CancellationToken token)
@@ -172,8 +156,7 @@ internal sealed class TablePromotion(ReplicatorParts parts, RegionLinks links)
         }
         catch (RegionUnreachableException e)
         {
-            bool isOld = link.Health.IsReachable && !link.Definition.Reaches(FeatureLevels.Claims);
-            return new() { Refusal = isOld ? TooOld : $"is unreachable ({e.Message.TrimEnd('.')})" };
+            return new() { Refusal = $"is unreachable ({e.Message.TrimEnd('.')})" };
         }
     }
 }

@@ -24,6 +24,9 @@ internal sealed class RegionExchange(ReplicatorParts parts, RegionLink link, Reg
     private long? _passedAt;
     private long _exchangedAt;
 
+    /// <summary>Whether the last response came from a supported version.</summary>
+    private bool _isSupported;
+
     public async Task RunAsync(CancellationToken token)
     {
         while (true)
@@ -38,6 +41,11 @@ internal sealed class RegionExchange(ReplicatorParts parts, RegionLink link, Reg
             bool isContinuous = parts.Time.GetElapsedTime(_exchangedAt) < BusyTables.Duration / 2;
             TableEntry[]? busy =
                 isContinuous && !gossip.Busy.IsPassDue(_passedAt) ? gossip.Busy.List(withAsked: false) : null;
+            if (!_isSupported && link.Definition.Level < FeatureLevels.Lowest)
+            {
+                busy = []; // an older program would misread some tables
+            }
+
             (request.IsPartial, request.AcceptsPartial) = (busy is not null, true);
             gossip.ComposeFor(link, busy, request.Tables, request.OwnedTables);
             bool mayBePartial = await ExchangeAsync(request, token);
@@ -68,6 +76,10 @@ internal sealed class RegionExchange(ReplicatorParts parts, RegionLink link, Reg
         try
         {
             response = await link.Channel.SyncAsync(request, token);
+            if (!(_isSupported = response.AcceptsPartial))
+            {
+                throw new RegionUnreachableException(LinkHealth.OlderProgram);
+            }
         }
         catch (RegionUnreachableException e)
         {
@@ -101,7 +113,7 @@ internal sealed class RegionExchange(ReplicatorParts parts, RegionLink link, Reg
         // CAs are trusted only in a request, where the sender's certificate has been checked.
         response.Region?.Authorities.Clear();
         await gossip.LearnAsync(link, response.Region, token);
-        return response.AcceptsPartial;
+        return true;
     }
 
     /// <summary>Only a response is evidence, because a clone can call too.</summary>
@@ -128,7 +140,7 @@ internal sealed class RegionExchange(ReplicatorParts parts, RegionLink link, Reg
         {
             if (response.Runs is null)
             {
-                link.Lose("its node has no history: it has just joined, or is an older copy with an earlier version");
+                link.Lose("its node has no history: it has just joined, or is an older copy");
                 return false;
             }
 

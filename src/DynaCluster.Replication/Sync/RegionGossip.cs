@@ -55,7 +55,7 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
 
     /// <summary>Builds the reports on the tables that the region has, or may believe it has.</summary>
     /// <param name="busy">The tables of a partial report; null for all.</param>
-    /// <param name="owned">Receives those with an owner, which an earlier version must not see (hazard G7).</param>
+    /// <param name="owned">Receives those with an owner.</param>
     public void ComposeFor(
         RegionLink link, TableEntry[]? busy, ICollection<GlobalTableNews> tables, ICollection<GlobalTableNews> owned)
     {
@@ -65,12 +65,7 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
             .Concat((busy is null ? catalog.AbsentTables : [])
                 .Select(static absent => new GlobalTableNews { Definition = absent })))
         {
-            // An earlier version would maintain a vector index as a GSI (hazard V5).
-            if (!news.Definition.VectorIndexes.Any()
-                || catalog.Regions.Any(region => region.Id == link.Id && region.Reaches(FeatureLevels.Vector)))
-            {
-                (news.Definition.Global.Ownership is null ? tables : owned).Add(news);
-            }
+            (news.Definition.Global.Ownership is null ? tables : owned).Add(news);
         }
     }
 
@@ -99,16 +94,6 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
         foreach (GlobalTableNews news in tables)
         {
             CatalogSnapshot catalog = parts.Catalog.Current;
-            if (news.Definition.Global.Ownership is not null && !catalog.Reaches(FeatureLevels.Strong))
-            {
-                continue; // an older leader of the catalog would create a replica that accepts writes
-            }
-
-            if (news.Definition.VectorIndexes.Any() && !catalog.Reaches(FeatureLevels.Vector))
-            {
-                continue; // an older leader of the catalog would create a GSI
-            }
-
             MergeTableChange change = new() { Theirs = news.Definition, EnforcesPolicies = Trust.AsksForCredentials() };
             if (catalog.GlobalTables.TryGetValue(news.Definition.Global.Id, out TableEntry? own))
             {

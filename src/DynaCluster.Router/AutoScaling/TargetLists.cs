@@ -91,7 +91,6 @@ internal sealed class TargetLists(RouterContext context, ScalableTargets targets
         }
 
         Outcome<CapacityResponse> answer = after.Length > 0 && query.After is null ? ApiErrors.InvalidScalingToken
-            : !context.Catalog.Current.SupportsCapacity ? ApiErrors.NodesKnowNoCapacity
             : await context.Partitions.AskAsync(new CapacityRequest { Activities = query }, token);
         if (answer.Error is not null)
         {

@@ -45,9 +45,9 @@ internal sealed class TargetTags(RouterContext context, ScalableTargets targets)
         ScalingInput input, TargetTagChange change, RequestAccess access, CancellationToken token)
     {
         Outcome<RegisteredTarget> found = await FindAsync(input, access, token);
-        if (found.Error is not null || !context.Catalog.Current.SupportsCapacity)
+        if (found.Error is not null)
         {
-            return found.Error ?? ApiErrors.NodesKnowNoCapacity;
+            return found.Error;
         }
 
         // Tags do not change the table's units, so they need no Allow on the table.

@@ -4,8 +4,6 @@ using System.IO.Pipelines;
 using System.Text;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
-using DynaCluster.Placement.Catalog;
-using DynaCluster.Protocol;
 using DynaCluster.Router.Http;
 using DynaCluster.Router.Identity;
 using DynaCluster.Router.Requests;
@@ -200,7 +198,6 @@ public sealed class DaxEndpoint(RouterContext context, OperationTable operations
 
         exchange.Response.MustAnswer = false;
         ApiError? error = access.Error ?? framer.Dropped
-            ?? context.Catalog.Current.Nodes.Values.Require(FeatureLevels.Dax)
             ?? await _pipeline.RunAsync(call, access.Value, exchange.Begin(context.Options.RequestDeadline));
         if (error is not null)
         {

@@ -117,8 +117,7 @@ public sealed class RegionRoute(RegionDefinition region, IReadOnlyList<string> e
     private ApiError? RejectionOf(HttpResponseMessage response)
         => !Enum.TryParse(HeaderOf(response, "grpc-status"), out StatusCode status) ? null : status switch
         {
-            StatusCode.Unimplemented => Failed(
-                "its node is too old to accept forwarded requests, or lacks the replicator role; upgrade the region"),
+            StatusCode.Unimplemented => Failed("its node lacks the replicator role"),
             StatusCode.PermissionDenied => ApiErrors.ForwardRejected(
                 region.Name, Uri.UnescapeDataString(HeaderOf(response, "grpc-message") ?? "permission denied")),
             _ => null,

@@ -3,7 +3,6 @@ using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Identity;
-using DynaCluster.Placement.Rules;
 using DynaCluster.Policies.Documents;
 using DynaCluster.Policies.Evaluation;
 using DynaCluster.Policies.Vocabulary;
@@ -180,13 +179,9 @@ internal sealed class TokenService(RouterOptions options, ProviderDirectory prov
         if (owner is not null && access.State is { } state)
         {
             CatalogSnapshot catalog = state.Catalog.Current;
-            if ((catalog.Nodes.Values.Require(FeatureLevels.Policies)
-                ?? (session.Policy.Length == 0 ? null : AccessRules.CheckLevel(
-                    catalog.Nodes.Values, PolicyDocument.Parse(session.Policy, PolicyKind.Identity)))
-                ?? (state.Keyring.Has(catalog.Identities.SealingKey) ? null : ApiErrors.KeysChangedMeanwhile))
-                is { } error)
+            if (!state.Keyring.Has(catalog.Identities.SealingKey))
             {
-                return error;
+                return ApiErrors.KeysChangedMeanwhile;
             }
 
             (session.ClusterId, session.KeyId, session.Secret) = (catalog.Cluster.ClusterId, key.KeyId, key.Secret);

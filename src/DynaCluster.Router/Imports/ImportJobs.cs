@@ -32,10 +32,8 @@ internal sealed class ImportJobs(RouterContext context)
             Guard = access.GuardOf(draft.Name),
             Origin = access.Origin,
         };
-        return (draft.Stream is not null || draft.DeletionProtection
-            ? ApiErrors.LoadMalformed
-            : context.CheckSupport(change)) is { } error
-            ? Task.FromResult<Outcome<ImportJob>>(error)
+        return draft.Stream is not null || draft.DeletionProtection
+            ? Task.FromResult<Outcome<ImportJob>>(ApiErrors.LoadMalformed)
             : ChangeAsync(change, token);
     }
 
@@ -109,9 +107,7 @@ internal sealed class ImportJobs(RouterContext context)
 
     private async Task<Outcome<ImportJob>> ChangeAsync(CatalogRequest change, CancellationToken token)
     {
-        // The catalog looks at the level, too; but an older program that leads it would not understand the question.
         Outcome<TableDefinition> table = change.CalculateSize() > Limits.ImportJobBytesMax ? ApiErrors.LoadMalformed
-            : context.Catalog.Current.Nodes.Values.Require(FeatureLevels.Loads) is { } unsupported ? unsupported
             : await context.Partitions.ChangeCatalogAsync(change, token);
         if (table.Error is { } error)
         {

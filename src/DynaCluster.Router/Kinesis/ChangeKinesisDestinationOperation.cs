@@ -65,8 +65,6 @@ internal sealed class ChangeKinesisDestinationOperation(RouterContext context, s
             (IsUpdate ? "update" : "enable") + "KinesisStreamingConfiguration.approximateCreationDateTimePrecision",
             KinesisFacts.Milliseconds,
             KinesisFacts.Microseconds);
-        return constraints.Error
-            ?? (IsUpdate && precision is null ? ApiErrors.KinesisPrecisionMissing
-            : context.Catalog.Current.Nodes.Values.Require(FeatureLevels.Kinesis));
+        return constraints.Error ?? (IsUpdate && precision is null ? ApiErrors.KinesisPrecisionMissing : null);
     }
 }

@@ -20,8 +20,6 @@ internal sealed class JobCatalog(RouterContext context)
 
     public RouterContext Context => context;
 
-    public bool IsSupported => context.Catalog.Current.Nodes.Values.Reach(FeatureLevels.Recovery);
-
     /// <summary>Names a job's source by its id too, so that the job cannot begin for a later table of that name.
     /// </summary>
     public static TableDefinition Identify(TableDefinition table) => new() { Name = table.Name, Id = table.Id };
@@ -83,11 +81,6 @@ internal sealed class JobCatalog(RouterContext context)
     public async Task<Outcome<JobResponse>> BeginAsync(
         JobKind kind, Job job, TableDefinition? target, RequestAccess access, CancellationToken token)
     {
-        if (job.NeedsBulkPutLevel && !await ReachesAsync(FeatureLevels.BulkPut, token))
-        {
-            return ApiErrors.NodesKnowNoBulkPuts;
-        }
-
         if (job.BulkPut is null && await CheckArchiveAsync(token) is { } unavailable)
         {
             return unavailable;
@@ -145,22 +138,9 @@ internal sealed class JobCatalog(RouterContext context)
         return jobs;
     }
 
-    private async Task<bool> ReachesAsync(uint level, CancellationToken token)
-        => context.Catalog.Current.Reaches(level)
-            || (await context.Partitions.ConfirmCatalogAsync(token) && context.Catalog.Current.Reaches(level));
-
     private static ApiError? CheckArchive(CatalogSnapshot catalog)
         => RecoveryFacts.CheckArchive(catalog.Recovery, catalog.Nodes.Values);
 
     private async Task<Outcome<JobResponse>> QueryAsync(JobQuery query, CancellationToken token)
-    {
-        if (!IsSupported && !await context.Partitions.ConfirmCatalogAsync(token))
-        {
-            return ApiErrors.CatalogUnconfirmed;
-        }
-
-        return IsSupported
-            ? await context.Partitions.AskJobsAsync(new JobRequest { Query = query }, token)
-            : new JobResponse();
-    }
+        => await context.Partitions.AskJobsAsync(new JobRequest { Query = query }, token);
 }

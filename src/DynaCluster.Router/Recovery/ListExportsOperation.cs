@@ -22,12 +22,9 @@ internal sealed class ListExportsOperation(RouterContext context, JobCatalog job
         Constraints rules = default;
         rules.Length(request.TableArn.Length, request.HasTableArn ? 1 : 0, 1024, request.TableArn, "tableArn");
         rules.Range(request.HasMaxResults ? request.MaxResults : null, 1, PageMax, "maxResults");
-
-        // An older leader of the catalog lists jobs only in ascending order.
-        bool isDescending = context.Catalog.Current.Reaches(FeatureLevels.BulkPut);
         JobId? after = request.HasNextToken
             ? JobId.Parse(JobKind.Export, request.NextToken)
-            : new JobId { Kind = JobKind.Export, CreatedAtMs = isDescending ? long.MaxValue : 0 };
+            : new JobId { Kind = JobKind.Export, CreatedAtMs = long.MaxValue };
         if (rules.Error is not null || after is null)
         {
             return rules.Error ?? ApiErrors.ExportTokenInvalid;
@@ -41,7 +38,7 @@ internal sealed class ListExportsOperation(RouterContext context, JobCatalog job
 
         int size = request.HasMaxResults ? request.MaxResults : PageMax;
         Outcome<List<Job>> found = await jobs.ListAsync(
-            new JobQuery { Id = after, TableName = table.Value, IsDescending = isDescending },
+            new JobQuery { Id = after, TableName = table.Value, IsDescending = true },
             job => !request.HasTableArn || context.FindTable(access, table.Value)?.Definition.Id == job.Table.Id,
             size + 1,
             token);

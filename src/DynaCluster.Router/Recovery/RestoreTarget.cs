@@ -90,7 +90,7 @@ internal sealed class RestoreTarget
         }
 
         if ((OverrideBilling(draft) ?? OverrideLocalIndexes(draft) ?? OverrideGlobalIndexes(draft)
-            ?? OverrideVectorIndexes(draft) ?? CheckIndexes(draft) ?? jobs.Context.CheckVectorIndexes(draft)
+            ?? OverrideVectorIndexes(draft) ?? CheckIndexes(draft)
             ?? OverrideEncryption(draft, jobs.Context)) is { } invalid)
         {
             return invalid;
@@ -118,7 +118,7 @@ internal sealed class RestoreTarget
             ? draft.Encryption
             : KmsKeys.Resolve(Encryption, "sSESpecificationOverride", context.Options);
         draft.Encryption = key.Error is null ? key.Value : null;
-        return key.Error ?? context.CheckEncryption(draft.Encryption is not null);
+        return key.Error;
     }
 
     private ApiError? OverrideBilling(TableDefinition draft)

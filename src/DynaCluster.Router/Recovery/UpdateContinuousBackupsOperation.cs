@@ -57,22 +57,19 @@ internal sealed partial class UpdateContinuousBackupsOperation(
 
     [LoggerMessage(EventName = "RecoveryHasNoEffect", Level = LogLevel.Warning,
         Message = "Table {Table} has the point-in-time recovery setting, but it is not protected and is reported as "
-            + "DISABLED. Run this version on all nodes, and start all storage nodes with the same --archive")]
+            + "DISABLED. Start all storage nodes with the same --archive")]
     private static partial void RecoveryHasNoEffect(ILogger log, string table);
 
     private async Task<Outcome<TableDefinition>> EnableAsync(
         string name, int period, RequestAccess access, CancellationToken token)
     {
-        ApiError? unavailable = context.FindTable(access, name) is null ? null : await jobs.CheckArchiveAsync(token);
-        if (context.FindTable(access, name)?.Definition is not { } table)
+        if (context.FindTable(access, name) is null)
         {
             return ApiErrors.BackupTableNotFound(name);
         }
 
-        // An older leader of the catalog would store the setting without checking for an archive.
-        return jobs.IsSupported ? await ChangeAsync(name, period, access, token)
-            : table.RecoveryPeriodDays == period ? table
-            : unavailable ?? ApiErrors.NodesKnowNoBackups;
+        await jobs.CheckArchiveAsync(token); // waits for the nodes' reports, by which the catalog decides
+        return await ChangeAsync(name, period, access, token);
     }
 
     private Task<Outcome<TableDefinition>> ChangeAsync(

@@ -93,43 +93,20 @@ public sealed class RouterContext
         uint id = Catalog.Current.Find(name)?.Schema.Id ?? 0;
 
         // These shared settings have a part that belongs to this region, but an isolated region must not change them.
-        error ??= CheckSupport(change) ?? (change.UpdateTable is { HasEncrypted: true }
+        error ??= change.UpdateTable is { HasEncrypted: true }
             || change.Capacity?.Scaling?.Edits.Any(static edit => edit.IsWrite) == true
             ? await Items.CheckOwnerAsync(id, token)
-            : null);
+            : null;
         Outcome<TableDefinition> changed = error ?? await Partitions.ChangeTableAsync(name, change, token);
         return changed.Error?.Code == ErrorCode.NotOwner ? await Items.ChangeAtOwnerAsync(id, change, token) : changed;
     }
 
-    /// <summary>Rejects the settings that an older leader of the catalog would store without applying them.</summary>
-    internal ApiError? CheckSupport(CatalogRequest change)
-    {
-        TableDefinition? draft = change.CreateTable?.Draft ?? change.BeginImport?.Draft;
-        return SettingTags.CheckSupport(draft?.Tags ?? change.TagTable?.Tags ?? [], Catalog.Current.Nodes.Values)
-            ?? CheckVectorIndexes(draft)
-            ?? CheckEncryption(draft?.Encryption is not null || change.UpdateTable is { Encrypted: true });
-    }
-
-    /// <inheritdoc cref="CheckSupport"/>
-    internal ApiError? CheckVectorIndexes(TableDefinition? draft)
-        => draft?.VectorIndexes.Any() == true ? Catalog.Current.Nodes.Values.Require(FeatureLevels.Vector) : null;
-
-    /// <inheritdoc cref="CheckSupport"/>
-    internal ApiError? CheckEncryption(bool isAsked)
-        => isAsked && Catalog.Current is { Cluster.Encryption: null } catalog
-            && EncryptionFacts.ObstacleOf(catalog.Nodes.Values) is { } obstacle
-            ? ApiErrors.EncryptionUnavailable(obstacle)
-            : null;
-
-    /// <summary>Changes a table's capacity settings, which an older leader of the catalog would not understand.
-    /// </summary>
+    /// <summary>Changes a table's capacity settings.</summary>
     internal ValueTask<Outcome<TableDefinition>> ChangeCapacityAsync(
         RequestAccess access, string name, CapacityChange change, CancellationToken token)
     {
         change.Table = name;
-        return Catalog.Current.SupportsCapacity
-            ? ChangeTableAsync(access, name, new CatalogRequest { Capacity = change }, token)
-            : new(ApiErrors.NodesKnowNoCapacity);
+        return ChangeTableAsync(access, name, new CatalogRequest { Capacity = change }, token);
     }
 
     /// <summary>The meter of a request for a table's items.</summary>

@@ -19,8 +19,7 @@ internal sealed class DeleteResourcePolicyOperation(RouterContext context)
         string? expected = request.HasExpectedRevisionId ? request.ExpectedRevisionId : null;
         Outcome<PolicyTarget> target =
             PolicyTarget.Find(request.HasResourceArn ? request.ResourceArn : null, expected, context, access);
-        Outcome<string> revision =
-            (target.Error ?? context.Catalog.Current.Nodes.Values.Require(FeatureLevels.Policies)) is { } invalid
+        Outcome<string> revision = target.Error is { } invalid
             ? invalid
             : await target.Value.ChangeAsync("", expected, context, access, token);
         return revision.Error is { } error ? error : new DeleteResourcePolicyResponse { RevisionId = revision.Value };

@@ -3,7 +3,6 @@ using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Identity;
 using DynaCluster.Placement.Rules;
 using DynaCluster.Policies.Documents;
-using DynaCluster.Protocol;
 using DynaCluster.Router.Requests;
 
 namespace DynaCluster.Router.ResourcePolicies;
@@ -17,11 +16,7 @@ internal static class ResourcePolicyChecks
     public static Outcome<PolicyDocument> Check(string text, string arn, RouterContext context)
     {
         CatalogSnapshot catalog = context.Catalog.Current;
-
-        // An older leader of the catalog would create a table without its policy.
-        Outcome<PolicyDocument> document = catalog.Nodes.Values.Require(FeatureLevels.Policies) is { } unsupported
-            ? unsupported
-            : AccessRules.ParseResourcePolicy(text, arn);
+        Outcome<PolicyDocument> document = AccessRules.ParseResourcePolicy(text, arn);
         if (document.Error is null && context.Options.IsStrict && document.Value.UnknownActions
             .Union(arn.Split('/') is [_, _]
                 ? PolicyScope.FindBeyondTable(document.Value)

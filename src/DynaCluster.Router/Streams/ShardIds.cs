@@ -5,8 +5,8 @@ namespace DynaCluster.Router.Streams;
 
 /// <summary>
 /// A shard id in the API: <c>shardId-</c>, a number in 20 digits, <c>-</c>, and the group in 8 hexadecimal digits.
-/// The number is the shard's creation time in Unix milliseconds, or its start index if it was opened below
-/// <see cref="FeatureLevels.Streams"/>. Ids are unique within a stream, and a child sorts after its parent.
+/// The number is the shard's creation time in Unix milliseconds, or its start index if an earlier version
+/// has opened it. Ids are unique within a stream, and a child sorts after its parent.
 /// </summary>
 internal readonly record struct ShardIds(long Number, uint Group)
 {

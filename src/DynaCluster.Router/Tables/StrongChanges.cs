@@ -63,11 +63,9 @@ internal static class StrongChanges
                 : CheckActions(change));
     }
 
-    /// <summary>Rejects a conversion that older nodes would misread, or that --strict-validation forbids.</summary>
-    public static ApiError? CheckSupport(RouterContext context, UpdateTableChange change, TableDefinition? known)
-        => change.Consistency != StrongTables.Strong ? null
-            : !context.Catalog.Current.Reaches(FeatureLevels.Strong) ? ApiErrors.NodesKnowNoStrongTables
-            : !context.Options.IsStrict || known is null ? null
+    /// <summary>Rejects a conversion that --strict-validation forbids.</summary>
+    public static ApiError? CheckStrict(RouterContext context, UpdateTableChange change, TableDefinition? known)
+        => change.Consistency != StrongTables.Strong || !context.Options.IsStrict || known is null ? null
             : known.LocalIndexes.Count > 0 ? ApiErrors.StrongLacks("Local secondary indexes are")
             : SharedSettings.ExpiryAttribute(known) is not null ? ApiErrors.StrongLacks("Time To Live is")
             : null;

@@ -1,6 +1,5 @@
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
-using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Shapes;
 using DynaCluster.Router.Requests;
@@ -35,9 +34,7 @@ internal sealed class UpdateTableOperation(RouterContext context, TableStatistic
         TableDefinition? known = context.FindTable(access, wire.Value.Name)?.Definition;
         Outcome<UpdateTableChange> change = ToChange(wire.Value, known);
         ApiError? error = change.Error ?? (context.Options.IsStrict ? StrictTableRules.Check(wire.Value, known) : null)
-            ?? CheckDisassociation(change.Value) ?? StrongChanges.CheckSupport(context, change.Value, known)
-            ?? VectorIndexRules.CheckSupport(
-                context.Catalog.Current.Nodes.Values, context.Catalog.Current.Regions, known, change.Value);
+            ?? StrongChanges.CheckStrict(context, change.Value, known);
         if (error is not null || context.IsBeingRestored(wire.Value.Name))
         {
             return error ?? ApiErrors.TableNotFound(wire.Value.Name);
@@ -119,14 +116,6 @@ internal sealed class UpdateTableOperation(RouterContext context, TableStatistic
                 : ReplicaChanges.Add(wire, change));
         return error is null ? change : error;
     }
-
-    /// <summary>An older leader of the catalog would ignore these changes.</summary>
-    private ApiError? CheckDisassociation(UpdateTableChange change)
-        => (change is { HasDisassociationProtection: true, DisassociationProtection: false }
-                || change.Replicas.Any(static one => one.Action == ReplicaAction.Disassociate))
-            && !context.Catalog.Current.Reaches(FeatureLevels.BulkPut)
-            ? ApiErrors.NodesKnowNoDisassociation
-            : null;
 
     /// <summary>By default, only definitions that contradict each other are rejected.</summary>
     private static ApiError? CheckDefinitions(UpdateTableWire wire, bool isStrict)

@@ -118,7 +118,8 @@ internal sealed class TransactGetItemsOperation(ItemContext context)
         }
 
         ApiError? error = missing ?? AddKeys(input, calls, scratch)
-            ?? _places.Check([.. calls.Select(static call => new ItemKey(call.Hash, call.Request.Key.ToByteArray()))]);
+            ?? TransactionSlots.Check(
+                [.. calls.Select(static call => new ItemKey(call.Hash, call.Request.Key.ToByteArray()))]);
         return error is null ? new TransactGetCall(calls, capacity) : error;
     }
 

@@ -64,7 +64,8 @@ internal sealed class TransactWriteChecks(ItemContext context)
             }
         }
 
-        ApiError? error = missing ?? Complete(input, calls, scratch) ?? _places.Check([.. calls.Select(PlaceOf)])
+        ApiError? error = missing ?? Complete(input, calls, scratch)
+            ?? TransactionSlots.Check([.. calls.Select(PlaceOf)])
             ?? CheckSize(calls);
         return error is null
             ? new TransactWriteCall(calls, ToRequest(input, calls, scratch, capacity, metrics), capacity, metrics)

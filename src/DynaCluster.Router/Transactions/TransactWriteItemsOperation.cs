@@ -77,8 +77,7 @@ internal sealed class TransactWriteItemsOperation(ItemContext context)
     }
 
     /// <summary>Only the group can find that an update would store an empty value in an index key.</summary>
-    private static bool IsEmptyKey(RequestError? error)
-        => error is not null && ErrorCodes.Of(error.Code, error.Message) == ErrorCode.EmptyKey;
+    private static bool IsEmptyKey(RequestError? error) => error?.Code == (uint)ErrorCode.EmptyKey;
 
     /// <summary>A cancelled transaction costs as much as its items would have, unless it was throttled.</summary>
     private ApiError Cancel(TransactWriteCall call, TransactResponse answer, RequestAccess access)

@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.Text;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
-using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Batches;
 using DynaCluster.Router.Parameters;
@@ -70,18 +69,8 @@ internal sealed class TransactionSlots(RouterContext context)
         return isMissing;
     }
 
-    public ApiError? Check(List<ItemKey> keys)
-    {
-        if (BatchOutcome.HasDuplicates(keys))
-        {
-            return ApiErrors.TransactionDuplicates;
-        }
-
-        return context.Partitions.Map is { } map
-            && keys.Exists(key => map.GroupOf(key.Hash) != map.GroupOf(keys[0].Hash))
-            ? context.Catalog.Current.Nodes.Values.Require(FeatureLevels.Transactions)
-            : null;
-    }
+    public static ApiError? Check(List<ItemKey> keys)
+        => BatchOutcome.HasDuplicates(keys) ? ApiErrors.TransactionDuplicates : null;
 
     /// <summary>For a request without one: so it may be sent twice on its way to its group.</summary>
     public ByteString NewToken()

@@ -84,7 +84,6 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
                 request.NoteUnanswered(); // also if it is still queued, because the writer may yet send it
             }
 
-            // An empty response comes from an older version that does not know the request type.
             return answer?.Answer ?? request.Refused(
                 new RequestError { Fate = mayBeDone ? RequestFate.Unknown : RequestFate.NotApplied });
         }

@@ -18,7 +18,7 @@ internal static class HealthQuestion
         AdminAddress? own = target.Data is { } data ? AdminAddress.Find(data) : null;
         string? named = target.IsDataNamed ? target.Data : null;
 
-        // A version that writes no address file sends no id either.
+        // A server writes its address file before it listens, so without one, no id can match.
         string? process = own?.Process ?? (named is not null && AdminAddress.IsMissing(named) ? "" : null);
         (bool? isReady, string text) = named is not null && !Directory.Exists(named)
             ? (false, $"No server is running in {named}, because that directory does not exist.")
@@ -34,7 +34,7 @@ internal static class HealthQuestion
         return isReady == true ? ExitCodes.Clean : ExitCodes.NotReady;
     }
 
-    /// <param name="process">The id of the server of the directory, or empty if that server sends none. Null for
+    /// <param name="process">The id of the server of the directory, or empty if it has none. Null for
     /// whichever server has the port.</param>
     /// <returns>A null result if that server does not respond.</returns>
     private static async Task<(bool? IsReady, string Text)> AskAsync(IPEndPoint address, string? process, string? data)

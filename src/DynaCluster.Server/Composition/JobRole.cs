@@ -113,7 +113,6 @@ internal sealed class JobRole : IJobHost, IAsyncDisposable
             Task replaced = _context.Catalog.Replaced;
             CatalogSnapshot catalog = _context.Catalog.Current;
             if (catalog.Nodes.GetValueOrDefault(_context.Node) is not { Storage: true }
-                || !catalog.Nodes.Values.Reach(FeatureLevels.Recovery)
                 || RecoveryFacts.ReportOf(catalog.Recovery, _context.Node) is not null)
             {
                 return;

@@ -2,14 +2,12 @@ using DynaCluster.Model.Encryption;
 using DynaCluster.Node.Cluster;
 using DynaCluster.Server.Folders;
 using DynaCluster.Server.Inspection;
-using DynaCluster.Server.Options;
-using DynaCluster.Server.Security;
 
 namespace DynaCluster.Server.Composition;
 
 /// <summary>Keeps the manifest, site and keys of the data directory in step with what the node stores.</summary>
 internal sealed class NodeOwner(
-    ServerOptions options, DataFolder folder, NodeKeys keys, SiteGuard site, NextStartMonitor nextStart, Action restart)
+    DataFolder folder, NodeKeys keys, SiteGuard site, NextStartMonitor nextStart, Action restart)
     : INodeOwner
 {
     public bool IsNextStartBlocked => nextStart.IsBlocked;
@@ -17,14 +15,13 @@ internal sealed class NodeOwner(
     public void NoteIdentified(NodeIdentity identity)
     {
         folder.Complete(identity.DataGroups);
-        folder.RequireReader(options.Stretch.Count > 0 ? FolderManifest.StrongReader : 0);
+        folder.RequireReader(FolderManifest.ReaderNeeded);
         site.NoteIdentified(folder.IsNew);
-        StartupKeys.Attach(keys, folder, options, identity.Node == DiskNode.FounderId);
+        if (folder.IsNew && identity.Node == DiskNode.FounderId && !keys.IsThrowaway)
+        {
+            keys.AdvanceTo(1); // the node creates the cluster, so no catalog can tell it to encrypt
+        }
     }
-
-    public void NoteSplitGroup() => folder.RequireReader(FolderManifest.SplitReader);
-
-    public void NoteRunRecord() => folder.RequireReader(FolderManifest.RunRecordReader);
 
     public void Restart() => restart();
 }

@@ -76,7 +76,7 @@ public static class Roles
             KeyringFile = secrets.KeyringFile,
             RequiresCredentials = options.Auth == Protocol.AuthMode.On,
             Throughput = options.Throughput ?? Protocol.ThroughputMode.Off,
-            DefaultProtection = options is not { ProtectsNewTables: true, HoldsLevel: false }
+            DefaultProtection = !options.ProtectsNewTables
                 ? null
                 : new(Protocol.DefaultProtection.Standard)
                 {

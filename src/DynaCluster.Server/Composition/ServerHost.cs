@@ -163,7 +163,7 @@ public sealed class ServerHost(ServerOptions options, SettingsSource settings, P
         ComponentStack outlivesNode = _components.Reserve(); // the node writes to the audit log until it has stopped
         SiteGuard site = new(options, _log);
         NextStartMonitor nextStart = _components.Add(new NextStartMonitor(options, settings, secrets, _log));
-        NodeOwner owner = new(options, folder, secrets.Keys, site, nextStart, Restart);
+        NodeOwner owner = new(folder, secrets.Keys, site, nextStart, Restart);
         ClusterNode node = _node = _components.Add(await Roles.OpenNodeAsync(
             options, folder, _grpcPort.EndPoint.Port, secrets, kinesis, site, owner, _logging, random, token));
         BootstrapFile.Remove(options, _log);

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
+using DynaCluster.Protocol;
 
 namespace DynaCluster.Server.Folders;
 
@@ -16,28 +17,14 @@ public sealed record FolderManifest(int Format, int MinimumReader, int Groups)
     /// <summary>What this program writes and the newest that it reads.</summary>
     public const int FormatNow = 7;
 
-    /// <summary>The oldest format whose programs understand what this one writes: the way back to an older build stays
-    /// open.</summary>
-    public const int ReaderNeeded = 1;
+    /// <summary>The reader of the oldest supported version, which every directory needs once this version has opened
+    /// it.</summary>
+    public const int ReaderNeeded = 7;
 
-    /// <summary>Of a node whose cluster asks for credentials: an older program would serve its data to all.</summary>
-    public const int CredentialsReader = 2;
-
-    /// <summary>Of a node whose cluster has stored a policy, which an older version would ignore.</summary>
-    public const int PoliciesReader = 3;
-
-    /// <summary>Of a node that has begun to encrypt its files.</summary>
-    public const int EncryptionReader = 4;
-
-    /// <summary>Of a node that has taken a group that a split created.</summary>
-    public const int SplitReader = 5;
-
-    /// <summary>Of a node with a run record. Other nodes would take an earlier version for an older copy.</summary>
-    public const int RunRecordReader = 6;
-
-    /// <summary>Of a stretch node, and of a node whose cluster has had a strongly consistent table. An earlier version
-    /// would use shorter leases, and write to a mirror.</summary>
-    public const int StrongReader = 7;
+    /// <summary>The reader that a directory needs once a feature level has ended rollback. Each level has its own.
+    /// </summary>
+    public static int ReaderOf(uint usedLevel)
+        => ReaderNeeded + (int)(Math.Max(usedLevel, FeatureLevels.Lowest) - FeatureLevels.Lowest);
 
     public byte[] ToJson()
     {

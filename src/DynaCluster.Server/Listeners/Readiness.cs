@@ -5,7 +5,7 @@ namespace DynaCluster.Server.Listeners;
 /// <param name="lacksZones">Whether the cluster has never had storage nodes in three zones.</param>
 public sealed class Readiness(Func<string?> whyNotReady, Func<bool> lacksZones)
 {
-    /// <summary>Part of the probe and not a setting, because an older server ignores it and starts.</summary>
+    /// <summary>The query parameter with which a probe also requires three zones.</summary>
     private const string NeedsZones = "zones";
 
     private const string TooFewZones = "the storage nodes are in fewer than three zones, so the data is not "

@@ -28,11 +28,6 @@ public sealed partial class OptionsBinder
             _faults.Add("--memory must be at least 512MiB more than 1.5 times --cache. Raise it, or lower --cache.");
         }
 
-        if (options is { Groups: > Limits.DataGroupsOfOlderNodesMax, HoldsLevel: true })
-        {
-            _faults.Add("--groups above 128 needs a feature level that --hold-level withholds. Remove one of them.");
-        }
-
         long? transfers = Size(OptionTable.TransferRate);
         if (transfers < TransferBytesPerSecondMin)
         {

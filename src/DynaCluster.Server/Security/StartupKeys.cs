@@ -1,6 +1,5 @@
 using DynaCluster.Model.Encryption;
 using DynaCluster.Node.Hosting;
-using DynaCluster.Server.Folders;
 using DynaCluster.Server.Logging;
 using DynaCluster.Server.Options;
 using DynaCluster.Storage.Folders;
@@ -84,17 +83,6 @@ internal static class StartupKeys
             {
                 throw StartRefusedException.CannotStart(e.Message);
             }
-        }
-    }
-
-    /// <summary>Called when the node knows its identity, before its log and its stores are created.</summary>
-    /// <param name="isFounder">The node creates the cluster, so no catalog can tell it to encrypt.</param>
-    public static void Attach(NodeKeys keys, DataFolder folder, ServerOptions options, bool isFounder)
-    {
-        keys.BeforeNewKey = () => folder.RequireReader(FolderManifest.EncryptionReader);
-        if (folder.IsNew && isFounder && !options.HoldsLevel && !keys.IsThrowaway)
-        {
-            keys.AdvanceTo(1);
         }
     }
 

@@ -23,39 +23,9 @@ internal static class EntryFormat
     /// <summary>This build's reader version. It can read every entry whose minimum reader is not higher.</summary>
     public const byte Reader = 15;
 
-    /// <summary>
-    /// The minimum reader for the schema of a table with a bulk import in progress. An older version would treat the
-    /// table as complete.
-    /// </summary>
-    public const byte LoadingReader = 3;
-
-    /// <summary>The minimum reader for an entry that sets the commit clock back. An older version would keep its clock.
-    /// </summary>
-    public const byte ResetReader = 8;
-
-    /// <summary>The minimum reader for the schema of a table with an owner. An older version would write to a mirror.
-    /// </summary>
-    public const byte OwnedReader = 9;
-
-    /// <summary>The minimum reader for the schema of a table with a vector index. An older version would maintain it
-    /// as a GSI (hazard V5).</summary>
-    public const byte VectorReader = 10;
-
-    /// <summary>The minimum reader for the schema of a table that is being rewound. An older version would keep no
-    /// tombstones (hazard X11).</summary>
-    public const byte RewindReader = 11;
-
-    /// <summary>The minimum reader for the schema of a table with timed shard ids or a retention of its streams. An
-    /// older version would show other ids, and trim after a day.</summary>
-    public const byte StreamsReader = 13;
-
-    /// <summary>The minimum reader for the schema of a table with consistent indexes. An older version would
-    /// acknowledge writes before their index entries.</summary>
-    public const byte ConsistentIndexesReader = 14;
-
-    /// <summary>The minimum reader for the schema of a table with an aimed rewind. An older version would rewind all
-    /// items, and whole.</summary>
-    public const byte AimedRewindReader = 15;
+    /// <summary>The minimum reader of every new entry: that of the oldest supported version. Older ones stop before
+    /// the entry, because they would misread what the cluster may store from now on.</summary>
+    public const byte ReaderNeeded = 15;
 
     /// <summary>The flag of an entry that copies old images from the state.</summary>
     public const byte ReadsState = 1;
@@ -75,18 +45,6 @@ internal static class EntryFormat
     public const int HeaderBytes = 40;
     public const int TableVersionBytes = 8;
     public const int VarintBytesMax = 5;
-
-    /// <summary>
-    /// The minimum reader for an entry of this kind, unless the entry's records need a newer one
-    /// (<see cref="Records.RecordKinds.ReaderNeeded"/>). It depends only on the content and not on the writer's
-    /// version, because older replicas apply the same entries during a rolling upgrade.
-    /// </summary>
-    public static byte ReaderNeeded(EntryKind kind) => kind switch
-    {
-        EntryKind.Barrier or EntryKind.Effects or EntryKind.SchemaChange or EntryKind.DropTable => 1,
-        EntryKind.Split => 7,
-        _ => throw new InvariantBrokenException("an entry that is written has one of the known kinds"),
-    };
 
     public static int ReadVarint(ReadOnlySpan<byte> source, ref int at)
     {
@@ -110,7 +68,7 @@ internal static class EntryFormat
     {
         target[KindAt] = (byte)kind;
         target[FormatAt] = Format;
-        target[MinimumReaderAt] = header.ResetsClock ? ResetReader : ReaderNeeded(kind);
+        target[MinimumReaderAt] = ReaderNeeded;
         target[FlagsAt] = header.ResetsClock ? ResetsClock : (byte)0;
         BinaryPrimitives.WriteInt64LittleEndian(target[EpochAt..], header.Epoch);
         BinaryPrimitives.WriteInt64LittleEndian(target[PreviousAt..], header.Previous);

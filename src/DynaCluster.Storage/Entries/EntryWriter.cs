@@ -25,7 +25,6 @@ public sealed class EntryWriter : IDisposable
     private EntryKind _kind;
     private TableVersion _table;
     private byte[] _tail = [];
-    private byte _readerNeeded;
     private bool _readsState;
 
     /// <summary>The entry's current length in bytes, without the tail that <see cref="Finish"/> appends.</summary>
@@ -98,30 +97,6 @@ public sealed class EntryWriter : IDisposable
         _tables.Add(table);
     }
 
-    /// <summary>Raises the entry's minimum reader to at least this version.</summary>
-    public void NeedReader(byte reader) => _readerNeeded = Math.Max(_readerNeeded, reader);
-
-    /// <summary>Sets the minimum reader for the schema of a table with a bulk import in progress.</summary>
-    public void NeedReaderOfLoads() => NeedReader(EntryFormat.LoadingReader);
-
-    /// <inheritdoc cref="EntryFormat.OwnedReader"/>
-    public void NeedReaderOfOwners() => NeedReader(EntryFormat.OwnedReader);
-
-    /// <inheritdoc cref="EntryFormat.VectorReader"/>
-    public void NeedReaderOfVectors() => NeedReader(EntryFormat.VectorReader);
-
-    /// <inheritdoc cref="EntryFormat.RewindReader"/>
-    public void NeedReaderOfRewinds() => NeedReader(EntryFormat.RewindReader);
-
-    /// <inheritdoc cref="EntryFormat.StreamsReader"/>
-    public void NeedReaderOfStreams() => NeedReader(EntryFormat.StreamsReader);
-
-    /// <inheritdoc cref="EntryFormat.ConsistentIndexesReader"/>
-    public void NeedReaderOfConsistentIndexes() => NeedReader(EntryFormat.ConsistentIndexesReader);
-
-    /// <inheritdoc cref="EntryFormat.AimedRewindReader"/>
-    public void NeedReaderOfAimedRewinds() => NeedReader(EntryFormat.AimedRewindReader);
-
     public void Put(ColumnFamily family, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
         => Put(family, key, default, value);
 
@@ -169,7 +144,6 @@ public sealed class EntryWriter : IDisposable
         BinaryPrimitives.WriteUInt32LittleEndian(
             _buffer.AsSpan(EntryFormat.MutationsLengthAt), (uint)(_length - EntryFormat.HeaderBytes));
         EntryFormat.WriteHeader(_buffer, _kind, header);
-        _buffer[EntryFormat.MinimumReaderAt] = Math.Max(_buffer[EntryFormat.MinimumReaderAt], _readerNeeded);
         _buffer[EntryFormat.FlagsAt] |= _readsState ? EntryFormat.ReadsState : (byte)0;
         int tail = TailBytes();
         byte[] entry = GC.AllocateUninitializedArray<byte>(_length + tail);
@@ -199,7 +173,6 @@ public sealed class EntryWriter : IDisposable
         MutationCount = 0;
         _tables.Clear();
         _tail = [];
-        _readerNeeded = 0;
         _readsState = false;
         if (_buffer.Length > KeptBytesMax)
         {

@@ -16,7 +16,7 @@ internal static class GroupFolder
 {
     private const int Reader = 2;
 
-    /// <summary>The format and minimum reader of an unencrypted store, which older versions can still open.</summary>
+    /// <summary>The format and minimum reader of an unencrypted store.</summary>
     private const int PlainFormat = 1;
 
     /// <summary>The format and minimum reader of an encrypted store.</summary>

@@ -47,9 +47,6 @@ public sealed record GroupMeta
     /// </summary>
     public byte NeededReader { get; init; } = ReaderNeeded;
 
-    /// <summary>False if no entry has set the commit clock back.</summary>
-    public bool MayHaveResetClock => NeededReader >= EntryFormat.ResetReader;
-
     /// <summary>The version of the hash range that the group owns. Only the group's own log changes it.</summary>
     public ulong RangeEpoch { get; init; } = PartitionMap.FoundingEpoch;
 

@@ -75,13 +75,6 @@ public enum SplitRule
 /// <summary>Properties derived from a record's kind.</summary>
 public static class RecordKinds
 {
-    /// <summary>The first byte of the catalog's keys for identities and policies.</summary>
-    public const byte AccessRecordMark = 13;
-
-    /// <summary>The first byte of the key that accompanies every change with a provider, a path or a policy version.
-    /// </summary>
-    public const byte IamRecordMark = 17;
-
     private const int MarkAt = sizeof(uint);
 
     /// <summary>The kinds whose changes invalidate caches. GetItem, Query and Scan show no others, except for LSI
@@ -106,30 +99,6 @@ public static class RecordKinds
         or RecordKind.IndexBackfill or RecordKind.ShippingPlace or RecordKind.ExpiryBackfill
         or RecordKind.PreparedTransaction or RecordKind.DecidedTransaction
         or RecordKind.JournalState or RecordKind.KinesisCheckpoint or RecordKind.RewindMark;
-
-    /// <summary>
-    /// The minimum reader for an entry with a record of this kind. For example, an older version would overwrite items
-    /// that transactions have locked.
-    /// </summary>
-    public static byte ReaderNeeded(this RecordKind kind) => kind switch
-    {
-        RecordKind.PreparedTransaction => 2,
-        RecordKind.JournalState or RecordKind.Recording => 4,
-        RecordKind.KinesisFeed or RecordKind.KinesisCheckpoint => 6,
-        _ => 1,
-    };
-
-    /// <summary>
-    /// The minimum reader for one record. An older version would ignore the policies among the catalog's records,
-    /// or the providers and paths among the policies.
-    /// </summary>
-    public static byte ReaderNeeded(this RecordKind kind, ReadOnlySpan<byte> key)
-        => kind != RecordKind.Catalog ? kind.ReaderNeeded() : key[0] switch
-        {
-            AccessRecordMark => (byte)5,
-            IamRecordMark => (byte)12,
-            _ => kind.ReaderNeeded(),
-        };
 
     /// <summary>There is no default, so that a new kind must choose its rule (hazard E20).</summary>
     public static SplitRule OnSplit(this RecordKind kind) => kind switch

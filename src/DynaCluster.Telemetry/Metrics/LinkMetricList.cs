@@ -12,7 +12,7 @@ public static class LinkMetricList
 
     public static MetricDefinition GrpcLinks { get; } = new(
         Gauge, "dynacluster.raft.grpc_links", "{link}",
-        "Nodes to which this one sends Raft's frames over gRPC, which takes more CPU time: older versions, other "
+        "Nodes to which this one sends Raft's frames over gRPC, which takes more CPU time: other "
             + "systems than Linux, and nodes behind a proxy that passes only HTTP or TLS.");
 
     public static MetricDefinition LongestRound { get; } = new(

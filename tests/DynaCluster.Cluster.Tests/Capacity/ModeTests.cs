@@ -1,15 +1,12 @@
-using DynaCluster.Client.Admin;
 using DynaCluster.Processes;
 using DynaCluster.Protocol;
 using static DynaCluster.Cluster.Tests.Capacity.CapacityTable;
 
 namespace DynaCluster.Cluster.Tests.Capacity;
 
-/// <summary>The mode of a whole cluster, and clusters with an older node.</summary>
+/// <summary>The mode of a whole cluster.</summary>
 public sealed class ModeTests
 {
-    private const string Upgrade = "need a newer version on every node";
-
     private static readonly string[] s_options = ["--groups", "1", "--disk-reserve", "0"];
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -54,36 +51,5 @@ public sealed class ModeTests
         Assert.NotNull(await ThrottlingOfAsync(table.PutAsync("a")));
         Assert.Empty(await admin.SetModeAsync(ThroughputMode.Off));
         Assert.Null(await ThrottlingOfAsync(table.PutAsync("a")));
-    }
-
-    [Fact(Explicit = true)]
-    public async Task The_tags_the_mode_and_scaling_are_rejected_while_a_node_is_older()
-    {
-        using TemporaryFolder folder = new();
-        await using ServerProcess older =
-            await ServerProcess.StartAsync(Path.Combine(folder.Path, "1"), [.. s_options, "--hold-level"]);
-        using AdminClient cluster = new(new Uri(older.Grpc).Authority);
-        NodeDefinition seed = (await cluster.StatusAsync(Token)).Nodes[0].Definition;
-        await using ServerProcess newer =
-            await ServerProcess.StartAsync(Path.Combine(folder.Path, "2"), [.. s_options, "--join", seed.NodeAddress]);
-        using CapacityOperator admin = new(newer.Grpc);
-        using CapacityTable table = await CreateAsync(newer.Endpoint), tagged = new(newer.Endpoint, "tagged");
-        Amazon.DynamoDBv2.Model.CreateTableRequest request = tagged.Define();
-        request.Tags = [new() { Key = ModeTag, Value = "on" }];
-        using ScalingCaller scaling = new(newer.Endpoint, table.Name);
-
-        Assert.All(
-            [
-                await FailsAsync("ValidationException", table.EnforceAsync()),
-                await FailsAsync("ValidationException", table.TagAsync(RefuseTag, "3")),
-                await FailsAsync("ValidationException", tagged.CreateAsync(request)),
-                await FailsAsync("ValidationException", table.Sdk.UpdateContributorInsightsAsync(
-                    new() { TableName = table.Name, ContributorInsightsAction = "ENABLE" }, Token)),
-                await scaling.FailsAsync("ValidationException", "RegisterScalableTarget", ScalingCaller.Bounds(1, 9)),
-                await admin.SetModeAsync(ThroughputMode.On),
-                (await admin.TryUsageAsync(table.Name)).Refusal,
-            ],
-            static message => Assert.Contains(Upgrade, message));
-        Assert.Equal([seed.Id], (await admin.StatusAsync("")).OlderNodes);
     }
 }

@@ -131,13 +131,6 @@ public sealed class StartStopTests(StartStopTests.UsedFolder used)
             new DirectoryInfo(data).UnixFileMode);
     }
 
-    [Fact(Explicit = true)]
-    public async Task HazardS02_A_folder_that_requires_credentials_needs_a_reader_that_enforces_them()
-    {
-        await using ServerProcess server = await ServerProcess.StartAsync(_folder.Path, ["--auth", "on"]);
-        Assert.Contains("\"minimumReader\":2", File.ReadAllText(Manifest), StringComparison.Ordinal);
-    }
-
     [Fact]
     public async Task A_folder_of_a_newer_format_is_refused()
     {

@@ -26,7 +26,7 @@ public sealed class FolderTests
         string archive = Path.Combine(ServerBinary.Root, "tests/DynaCluster.Cluster.Tests/Upgrades/format-1.zip");
         using TemporaryFolder folder = new();
         await ZipFile.ExtractToDirectoryAsync(archive, folder.Path, Token);
-        await OpenAsync(folder.Path, Protocol.FeatureLevels.Lowest);
+        await OpenAsync(folder.Path);
     }
 
     [Fact(Explicit = true)]
@@ -169,26 +169,22 @@ public sealed class FolderTests
         File.Delete(archive);
         await ZipFile.CreateFromDirectoryAsync(
             folder.Path, archive, CompressionLevel.SmallestSize, includeBaseDirectory: false, Token);
-        await OpenAsync(folder.Path, await FormerBuild.FindLevelAsync());
+        await OpenAsync(folder.Path);
     }
 
     /// <summary>Twice: what this build writes on stands in the log behind what the other one has written.</summary>
-    private static async Task OpenAsync(string folder, uint formerLevel)
+    private static async Task OpenAsync(string folder)
     {
         for (int start = 0; start < 2; start++)
         {
-            bool holdsLevel = start == 0;
-            await using ServerProcess server = await ServerProcess.StartAsync(
-                folder, ["--disk-reserve", "0", .. holdsLevel ? (string[])["--hold-level"] : []]);
+            await using ServerProcess server = await ServerProcess.StartAsync(folder, ["--disk-reserve", "0"]);
             using AmazonDynamoDBClient client = Clients.Create(server.Endpoint);
             DynaClientOptions options = new() { Endpoints = [new Uri(server.Grpc).Authority] };
             await using DynaClient streams = new(options);
             FolderContents contents = new(client);
             await contents.CheckAsync(streams, Token);
             await contents.WriteOnAsync();
-            Assert.Equal(
-                !holdsLevel || formerLevel >= Protocol.FeatureLevels.Transactions,
-                await JointWrites.TryAsync(client));
+            await JointWrites.CheckAsync(client);
             server.Kill();
             await server.WaitForExitAsync(TimeSpan.FromSeconds(30));
         }

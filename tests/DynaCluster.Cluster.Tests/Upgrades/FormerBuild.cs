@@ -1,29 +1,25 @@
 using DynaCluster.Client.Admin;
-using DynaCluster.Processes;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Cluster.Tests.Upgrades;
 
-/// <summary>The server that users upgrade from. The suites that need it build it and pass its path.</summary>
+/// <summary>The servers of earlier commits. The suites that need them build them and pass their paths.</summary>
 internal static class FormerBuild
 {
-    public static string Server => Environment.GetEnvironmentVariable("DYNA_FORMER_SERVER")
-        ?? throw new InvalidOperationException("DYNA_FORMER_SERVER is not set. Run the suite by ./dev test.");
+    /// <summary>The oldest supported version.</summary>
+    public static string Server => Find("DYNA_FORMER_SERVER");
 
-    /// <summary>Starts the former server to find the feature level that it supports.</summary>
-    public static async Task<uint> FindLevelAsync()
-    {
-        using TemporaryFolder folder = new();
-        await using ServerProcess server =
-            await ServerProcess.StartAsync(folder.Path, ["--groups", "1", "--disk-reserve", "0"], binary: Server);
-        return await ReadLevelAsync(new Uri(server.Grpc).Authority);
-    }
+    /// <summary>An older one, whose data directories have the same format.</summary>
+    public static string Refused => Find("DYNA_REFUSED_SERVER");
 
-    /// <summary>The feature level of the cluster at a gRPC address.</summary>
+    /// <summary>The lowest level in the catalog at a gRPC address.</summary>
     public static async Task<uint> ReadLevelAsync(string address)
     {
         using AdminClient admin = new(address);
         ClusterStatusResponse status = await admin.StatusAsync(TestContext.Current.CancellationToken);
-        return FeatureLevels.OfCluster(status.Nodes.Select(static node => node.Definition));
+        return status.Nodes.Min(static node => node.Definition.Level);
     }
+
+    private static string Find(string variable) => Environment.GetEnvironmentVariable(variable)
+        ?? throw new InvalidOperationException($"{variable} is not set. Run the suite by ./dev test.");
 }

@@ -24,21 +24,4 @@ public sealed class HoldLevelOptionTests
             [FeatureLevels.Supported, FeatureLevels.Supported],
             (await admin.StatusAsync(Token)).Nodes.Select(static node => node.Definition.Level));
     }
-
-    [Fact(Explicit = true)]
-    public async Task A_node_that_joins_with_hold_level_keeps_a_cluster_at_a_lower_level()
-    {
-        using TemporaryFolder folder = new();
-        string[] options = ["--disk-reserve", "0", "--groups", "1", "--hold-level"];
-        await using ServerProcess first = await ServerProcess.StartAsync(Path.Combine(folder.Path, "first"), options);
-        using AdminClient admin = new(new Uri(first.Grpc).Authority);
-        string seed = (await admin.StatusAsync(Token)).Nodes[0].Definition.NodeAddress;
-
-        await using ServerProcess joined =
-            await ServerProcess.StartAsync(Path.Combine(folder.Path, "second"), [.. options, "--join", seed]);
-
-        Assert.Equal(
-            [FeatureLevels.Lowest, FeatureLevels.Lowest],
-            (await admin.StatusAsync(Token)).Nodes.Select(static node => node.Definition.Level));
-    }
 }

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using Amazon.DynamoDBv2;
 using DynaCluster.Chaos.Runs;
 using DynaCluster.Client.Admin;
@@ -12,14 +11,10 @@ namespace DynaCluster.Cluster.Tests.Upgrades;
 [Trait("Suite", "upgrade")]
 public sealed class ProtectionUpgradeTests
 {
-    /// <summary>The first data directory format whose nodes keep run records, as those of an upgraded cluster do.
-    /// </summary>
-    private const int RunRecordFormat = 6;
-
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact(Explicit = true)]
-    public async Task HazardS02_A_cluster_goes_over_under_load_and_then_no_older_program_opens_its_folders()
+    public async Task HazardS02_A_cluster_goes_over_under_load_from_the_former_version()
     {
         string former = FormerBuild.Server;
         using SecureSite site = new();
@@ -28,8 +23,6 @@ public sealed class ProtectionUpgradeTests
         using AmazonDynamoDBClient open = trio.CreateClient();
         MixedLoad before = new(open, "before", callers: 4);
         await before.CreateTableAsync();
-        int formerFormat = await ReadManifestAsync(trio, "format");
-        await Clients.WaitForActiveAsync(trio.Nodes, "before"); // an earlier build may deny it until then
         await RestartUnderLoadAsync(trio, before, [.. site.Options, "--clear-node-port", "--auth", "observe"]);
         int written = (await open.ScanAsync(new() { TableName = "before", ConsistentRead = true }, Token)).Items.Count;
 
@@ -46,20 +39,7 @@ public sealed class ProtectionUpgradeTests
         Assert.Equal(written, (await signed.ScanAsync(new() { TableName = "before" }, Token)).Items.Count);
         (_, IReadOnlyList<string> differing) = await DigestCheck.RunAsync(trio.Watch, ServerTrio.Count, Token);
         Assert.Empty(differing);
-
-        Assert.Equal(RunRecordFormat, await ReadManifestAsync(trio, "minimumReader"));
-        if (formerFormat < RunRecordFormat)
-        {
-            await trio.Nodes.TerminateAsync(0);
-            trio.Nodes.Start(0, former);
-            await Eventually.IsSoAsync("it has stopped", () => Task.FromResult(!trio.Nodes.IsRunning(0)));
-            Assert.Contains(
-                "written by a newer dynacluster", await File.ReadAllTextAsync(trio.Nodes.Places[0].Log, Token));
-        }
     }
-
-    private static async Task<int> ReadManifestAsync(ServerTrio trio, string member) => (int)JsonNode.Parse(
-        await File.ReadAllTextAsync(Path.Combine(trio.Nodes.Places[0].Data, "dynacluster.folder"), Token))![member]!;
 
     private static async Task RestartUnderLoadAsync(ServerTrio trio, MixedLoad load, string[] options)
     {

@@ -18,8 +18,6 @@ public sealed class RegionUpgradeTests
     [Fact(Explicit = true)]
     public async Task An_upgrade_of_three_regions_fails_no_request_on_a_global_table()
     {
-        Assert.SkipWhen(
-            await FormerBuild.FindLevelAsync() == Protocol.FeatureLevels.Lowest, "the former version has no regions");
         await using ServerTrio us = await StartAsync(0), eu = await StartAsync(1), ap = await StartAsync(2);
         ServerTrio[] regions = [us, eu, ap];
         using AmazonDynamoDBClient first = us.CreateClient(), second = eu.CreateClient(), third = ap.CreateClient();

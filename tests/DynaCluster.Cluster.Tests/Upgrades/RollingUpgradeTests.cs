@@ -26,107 +26,73 @@ public sealed class RollingUpgradeTests
     public async Task An_upgrade_with_hold_level_is_rolled_back_repeated_and_finished_without_a_failed_request()
     {
         await using ServerTrio trio = await ServerTrio.StartAsync(Token, FormerBuild.Server);
-        uint former = await ReadLevelAsync(trio);
-        await CheckUnderLoadAsync(trio, former, async () =>
+        await CheckUnderLoadAsync(trio, async () =>
         {
-            await UpgradeAsync(trio, former, "--hold-level");
-            await ExpectLevelAsync(trio, former);
+            await RestartAllAsync(trio, ServerBinary.Path, "--hold-level");
+            await ExpectLevelAsync(trio, FeatureLevels.Lowest);
             await RestartAllAsync(trio, FormerBuild.Server);
-            await UpgradeAsync(trio, former, "--hold-level");
-            await ExpectLevelAsync(trio, former);
+            await RestartAllAsync(trio, ServerBinary.Path, "--hold-level");
+            await ExpectLevelAsync(trio, FeatureLevels.Lowest);
             await RestartAllAsync(trio, ServerBinary.Path);
             await ExpectLevelAsync(trio, FeatureLevels.Supported);
         });
     }
 
     [Fact(Explicit = true)]
-    public async Task An_upgrade_fails_no_request_of_the_SDK_and_answers_nothing_that_did_not_happen()
+    public async Task A_cluster_of_level_1_is_upgraded_and_rolled_back_without_a_failed_request()
     {
-        await using ServerTrio trio = await ServerTrio.StartAsync(Token, FormerBuild.Server);
-        uint former = await ReadLevelAsync(trio);
-        await CheckUnderLoadAsync(trio, former, () => UpgradeAsync(trio, former));
-    }
-
-    /// <summary>On folders that this build has served from.</summary>
-    [Fact(Explicit = true)]
-    public async Task The_way_back_fails_no_request_of_the_SDK_and_answers_nothing_that_did_not_happen()
-    {
-        string former = FormerBuild.Server;
-        await using ServerTrio trio = await ServerTrio.StartAsync(Token, former);
-        uint level = await ReadLevelAsync(trio);
-        await Task.WhenAll(Enumerable.Range(0, ServerTrio.Count).Select(trio.Nodes.TerminateAsync));
-        foreach (int node in Enumerable.Range(0, ServerTrio.Count))
+        await using ServerTrio trio = await StartAtLevel1Async();
+        await CheckUnderLoadAsync(trio, async () =>
         {
-            trio.Nodes.Start(node, ServerBinary.Path, "--hold-level"); // the run records of level 15 end the way back
-        }
-
-        await trio.WaitUntilWholeAsync(Token);
-        await CheckUnderLoadAsync(trio, level, () => RestartAllAsync(trio, former));
+            await RestartAllAsync(trio, ServerBinary.Path);
+            await ExpectLevelAsync(trio, FeatureLevels.Lowest);
+            await RestartAllAsync(trio, FormerBuild.Server);
+            await ExpectLevelAsync(trio, FeatureLevels.Lowest);
+        });
     }
 
-    /// <summary>The way back ends there: it would write over what transactions hold.</summary>
+    /// <summary>The former version would reject a node of level 1 once the cluster has used a feature.</summary>
     [Fact(Explicit = true)]
-    public async Task An_older_program_stops_in_front_of_a_transaction_over_several_groups()
+    public async Task One_node_is_rolled_back_to_level_1_after_it_has_led_the_catalog()
     {
-        Assert.SkipWhen(
-            await FormerBuild.FindLevelAsync() >= FeatureLevels.Transactions,
-            "the former version supports such transactions");
-        string former = FormerBuild.Server;
-        await using ServerTrio trio = await ServerTrio.StartAsync(Token);
-        using AmazonDynamoDBClient any = trio.CreateClient();
-        Assert.True(await JointWrites.TryAsync(any));
-        await trio.Nodes.TerminateAsync(0);
-        Assert.True(await JointWrites.TryAsync(any));
-        trio.Nodes.Start(0, former);
-        await Eventually.IsSoAsync("it has stopped", () => Task.FromResult(!trio.Nodes.IsRunning(0)));
-        Assert.True(await JointWrites.TryAsync(any)); // the others are a majority
-        trio.Nodes.Start(0);
-        await trio.WaitUntilWholeAsync(Token);
-        Assert.True(await JointWrites.TryAsync(any));
+        await using ServerTrio trio = await StartAtLevel1Async();
+        await CheckUnderLoadAsync(trio, async () =>
+        {
+            await RestartAsync(trio, 0, ServerBinary.Path);
+            await Eventually.IsSoAsync("the upgraded node has led the catalog", async () =>
+            {
+                await trio.Watch.TransferAsync(Catalog, step: 0, Token);
+                return await ReadLevelAsync(trio) == FeatureLevels.Lowest;
+            });
+            await ExpectLevelAsync(trio, FeatureLevels.Lowest);
+            await RestartAllAsync(trio, FormerBuild.Server);
+        });
     }
 
-    /// <summary>What docs/reference/development-builds.md asks for where builds of format 1 without request ids are
-    /// stopped.</summary>
-    private static async Task GiveCatalogAwayAsync(ServerTrio trio, int node)
+    private static async Task<ServerTrio> StartAtLevel1Async()
     {
-        while (await trio.Watch.LeaderAsync(Catalog, Token) is not { } leader || leader == node)
-        {
-            await trio.Watch.TransferAsync(Catalog, step: 0, Token);
-            await Task.Delay(s_pause, TimeProvider.System, Token);
-        }
+        ServerTrio trio = await ServerTrio.StartAsync(
+            Token, FormerBuild.Server, refine: static place => place with { Options = ["--hold-level"] });
+        Assert.Equal(1u, await ReadLevelAsync(trio));
+        return trio;
     }
 
     private static Task<uint> ReadLevelAsync(ServerTrio trio)
         => FormerBuild.ReadLevelAsync(trio.Nodes.Places[0].GrpcAddress);
 
-    /// <summary>Also tries a feature that would prevent a rollback to the lowest level.</summary>
     private static async Task ExpectLevelAsync(ServerTrio trio, uint level)
     {
         await Eventually.IsSoAsync($"the cluster has level {level}", async () => await ReadLevelAsync(trio) == level);
         using AmazonDynamoDBClient first = trio.CreateClient(preferred: 0);
-        Assert.Equal(level >= FeatureLevels.Transactions, await JointWrites.TryAsync(first));
+        await JointWrites.CheckAsync(first);
     }
 
-    private static async Task UpgradeAsync(ServerTrio trio, uint formerLevel, params string[] options)
+    internal static async Task RestartAllAsync(ServerTrio trio, string server, params string[] options)
     {
         foreach (int node in Enumerable.Range(0, ServerTrio.Count))
         {
             await WaitForStatusCheckAsync(trio, node);
-            if (formerLevel == FeatureLevels.Lowest)
-            {
-                await GiveCatalogAwayAsync(trio, node);
-            }
-
-            await RestartAsync(trio, node, ServerBinary.Path, options);
-        }
-    }
-
-    internal static async Task RestartAllAsync(ServerTrio trio, string server)
-    {
-        foreach (int node in Enumerable.Range(0, ServerTrio.Count))
-        {
-            await WaitForStatusCheckAsync(trio, node);
-            await RestartAsync(trio, node, server);
+            await RestartAsync(trio, node, server, options);
         }
     }
 
@@ -145,17 +111,14 @@ public sealed class RollingUpgradeTests
         await trio.WaitUntilWholeAsync(Token);
     }
 
-    private static async Task CheckUnderLoadAsync(ServerTrio trio, uint formerLevel, Func<Task> procedure)
+    internal static async Task CheckUnderLoadAsync(ServerTrio trio, Func<Task> procedure)
     {
         using AmazonDynamoDBClient any = trio.CreateClient();
         AmazonDynamoDBClient[] makers = [.. Enumerable.Range(0, ServerTrio.Count).Select(n => trio.CreateClient(n))];
         MixedLoad load = new(any, "mixed", Callers);
         await load.CreateTableAsync();
-        await Clients.WaitForActiveAsync(trio.Nodes, "mixed"); // an earlier build may deny it before
-        TableChurn[] tables = [.. makers.Select((maker, node) => new TableChurn(maker, any, $"n{node + 1}")
-        {
-            MayMissNewTables = formerLevel == FeatureLevels.Lowest,
-        })];
+        await Clients.WaitForActiveAsync(trio.Nodes, "mixed");
+        TableChurn[] tables = [.. makers.Select((maker, node) => new TableChurn(maker, any, $"n{node + 1}"))];
         using CancellationTokenSource stop = new();
         Task running = Task.WhenAll([load.RunAsync(stop.Token), .. tables.Select(churn => churn.RunAsync(stop.Token))]);
         while (tables.Any(static churn => churn.Made <= TablesBefore))

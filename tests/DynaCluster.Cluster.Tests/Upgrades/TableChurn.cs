@@ -14,14 +14,9 @@ internal sealed class TableChurn(AmazonDynamoDBClient maker, AmazonDynamoDBClien
     private const int KeptEvery = 5;
 
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan s_denialMax = TimeSpan.FromSeconds(10);
-
     private readonly List<string> _kept = [];
 
     public ConcurrentQueue<string> Failures { get; } = new();
-
-    /// <summary>Set if the cluster has nodes of the oldest version, which may not find a new table at once.</summary>
-    public bool MayMissNewTables { get; init; }
 
     public int Made { get; private set; }
 
@@ -94,7 +89,7 @@ internal sealed class TableChurn(AmazonDynamoDBClient maker, AmazonDynamoDBClien
             }
 
             await Task.Delay(s_pause, TimeProvider.System);
-            made = (await OfNewTableAsync(() => others.DescribeTableAsync(table))).Table;
+            made = (await others.DescribeTableAsync(table)).Table;
         }
 
         return null;
@@ -103,28 +98,9 @@ internal sealed class TableChurn(AmazonDynamoDBClient maker, AmazonDynamoDBClien
     private async Task<string?> UseAsync(string table)
     {
         Dictionary<string, AttributeValue> item = new() { ["pk"] = new() { S = table } };
-        await OfNewTableAsync(() => others.PutItemAsync(table, item));
-        GetItemResponse got = await OfNewTableAsync(() => maker.GetItemAsync(table, item, consistentRead: true));
+        await others.PutItemAsync(table, item);
+        GetItemResponse got = await maker.GetItemAsync(table, item, consistentRead: true);
         return got.IsItemSet ? null : "nothing";
-    }
-
-    /// <summary>A node of an earlier build may deny a new table while the catalog's leader changes (hazard 26). That
-    /// this build does not is shown by <see cref="CatalogElectionTests"/>.</summary>
-    private async Task<T> OfNewTableAsync<T>(Func<Task<T>> request)
-    {
-        long begun = TimeProvider.System.GetTimestamp();
-        while (true)
-        {
-            try
-            {
-                return await request();
-            }
-            catch (ResourceNotFoundException)
-                when (MayMissNewTables && TimeProvider.System.GetElapsedTime(begun) < s_denialMax)
-            {
-                await Task.Delay(s_pause, TimeProvider.System); // until that node has heard of the table
-            }
-        }
     }
 
     /// <summary>Deletes it; other nodes may show it for a while, as the service may.</summary>

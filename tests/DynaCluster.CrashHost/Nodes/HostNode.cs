@@ -55,20 +55,14 @@ public sealed partial class HostNode : IAsyncDisposable
         _store = new BlockingLogStore(SegmentLogStore.Open(Path.Combine(options.Folder, "raftlog"), options.Syncs));
         _log = new NodeLog(_store, ProcessEnd.Now) { UsesLoops = true };
         _thread = new NodeLogThread(_log);
-        _links = new PeerLinks(s_cluster, (ulong)options.Node, TimeProvider.System, _logging.CreateLogger<PeerLinks>())
-        {
-            Runs = PeerRuns.None,
-        };
+        _links = new PeerLinks(s_cluster, (ulong)options.Node, TimeProvider.System, _logging.CreateLogger<PeerLinks>());
         _cluster = new HostCluster(options.Clients, TimeProvider.System);
         _places = new HostPlaces(options, _links.Directory);
         _shelf = new SnapshotStore(
             s_cluster, Path.Combine(options.Folder, "shelf"), TimeProvider.System,
             new TransferThrottle(options.SnapshotBytesPerSecond, TimeProvider.System));
         _folders = new ReplicaFolders(
-            Path.Combine(options.Folder, "groups"), _log, _resources, TimeProvider.System)
-        {
-            Installing = static _ => { },
-        };
+            Path.Combine(options.Folder, "groups"), _log, _resources, TimeProvider.System);
         _supply = new DiskReplicaSupply(s_cluster, _links.Directory, _log, _folders, TimeProvider.System)
         {
             Space = FreeSpace.Unlimited,

@@ -45,7 +45,7 @@ internal sealed class SimulatedPeer(SimulatedCluster nodes, NodeCalls calls, str
         IAsyncEnumerator<CatalogCopy>? copies = null;
         while (await calls.CallAsync(
             source,
-            life => (copies ??= life.Control!.Member.Feed.ReadAsync(acceptsKeptStreams: true, default)
+            life => (copies ??= life.Control!.Member.Feed.ReadAsync(default)
                 .GetAsyncEnumerator(default)).MoveNextAsync(),
             Timeout.InfiniteTimeSpan, token))
         {

@@ -27,17 +27,17 @@ public sealed class BackupClient(SimulatedCluster cluster, Connection connection
 
     /// <summary>Waits until all nodes see the archive. The nodes of a scripted cluster are first added to the catalog,
     /// so that node N has the id N + 1.</summary>
-    public async Task RegisterNodesAsync(uint level)
+    public async Task RegisterNodesAsync()
     {
         foreach (SimulatedNode node in cluster.Forms.HasController ? [] : cluster.Nodes)
         {
-            await ChangeAsync(Registration(node.Number, level), catalog => catalog.Nodes.Count > node.Number);
+            await ChangeAsync(Registration(node.Number), catalog => catalog.Nodes.Count > node.Number);
         }
 
         await UntilAsync(static catalog => RecoveryFacts.CheckArchive(catalog.Recovery, catalog.Nodes.Values) is null);
     }
 
-    public static CatalogRequest Registration(int node, uint level) => new()
+    private static CatalogRequest Registration(int node) => new()
     {
         RegisterNode = new RegisterNodeChange
         {
@@ -46,7 +46,7 @@ public sealed class BackupClient(SimulatedCluster cluster, Connection connection
                 Zone = "a",
                 Storage = true,
                 Kinesis = true,
-                Level = level,
+                Level = FeatureLevels.Supported,
                 NodeAddress = $"127.0.0.{node + 1}:8002",
                 Incarnation = ByteString.CopyFrom([.. Enumerable.Repeat((byte)(node + 1), 16)]),
             },

@@ -33,7 +33,7 @@ public sealed class Restores(SimulatedCluster cluster, Connection connection, Ru
     /// <summary>Enables point-in-time recovery, and returns the table with its new schema version.</summary>
     public async Task<RowTable> ProtectAsync(RowTable table)
     {
-        await _client.RegisterNodesAsync(FeatureLevels.Supported);
+        await _client.RegisterNodesAsync();
         _table = await _client.ProtectAsync(table.Schema.Name, days: 1);
         await (_increments?.PrepareAsync() ?? Task.CompletedTask);
         return new RowTable(_table, table.Map);

@@ -15,7 +15,6 @@ public sealed class CallbackTests
 
         // The default is in use until a later step of the start has created what replaces it.
         "ClusterNode.SurveyArchiveKeys", "ClusterNode.InspectAsync", "NodeCapacity.Flush", "NodeKeys.Required",
-        "NodeKeys.BeforeNewKey",
     ];
 
     /// <summary>With a default such as <c>() => false</c>, a forgotten connection compiles and turns a guard off.

@@ -26,8 +26,8 @@ public sealed class FormatsPageTests
 
     [Fact]
     public void It_has_all_entries() => Compare(
-        "| number | entry | reader |",
-        Enum.GetValues<EntryKind>().Select(kind => $"| {kind:D} | {kind} | {EntryFormat.ReaderNeeded(kind)} |"));
+        "| number | entry |",
+        Enum.GetValues<EntryKind>().Select(kind => $"| {kind:D} | {kind} |"));
 
     [Fact]
     public void It_has_all_mutations() => Compare(

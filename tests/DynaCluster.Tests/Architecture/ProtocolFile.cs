@@ -18,6 +18,10 @@ public sealed partial class ProtocolFile
                 scopes.Push(scope.Groups[1].Value == "oneof" ? scopes.Peek() : name);
                 names.Add(name);
             }
+            else if (line.StartsWith("reserved ", StringComparison.Ordinal))
+            {
+                numbers.AddRange(line[9..^1].Split(", ").Select(number => $"{scopes.Peek()}.reserved = {number}"));
+            }
             else if (Numbered.Match(line) is { Success: true } numbered)
             {
                 numbers.Add($"{scopes.Peek()}.{numbered.Groups[1].Value} = {numbered.Groups[2].Value}");

@@ -185,7 +185,6 @@ internal sealed class CapacityCatalog
             Map = built.Map,
             Tables = built.Tables,
             Nodes = built.Nodes,
-            SupportsCapacity = built.SupportsCapacity,
         });
     }
 }

@@ -210,10 +210,7 @@ public sealed class RaftClusterBed : ReplicatedClusterBed, IAsyncDisposable
 
         public static async Task<Replica> StartAsync(Place place, Membership founding, CancellationToken token)
         {
-            PeerLinks links = new(place.Identity.Cluster, place.Node, TimeProvider.System, NullLogger.Instance)
-            {
-                Runs = PeerRuns.None,
-            };
+            PeerLinks links = new(place.Identity.Cluster, place.Node, TimeProvider.System, NullLogger.Instance);
             SnapshotStore snapshots = new(
                 place.Identity.Cluster, $"{place.Folder}-snapshots", TimeProvider.System,
                 new TransferThrottle(long.MaxValue, TimeProvider.System));

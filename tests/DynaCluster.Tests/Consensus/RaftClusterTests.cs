@@ -217,7 +217,7 @@ public sealed class RaftClusterTests
         await bed.StartAsync(2);
         clock.Advance(s_timing.Election); // ends the promise of a restarted voter
         await using PeerLinks leader = ConnectAsFirstReplica(bed);
-        using (PeerReply reply = await AskAsync(leader, FrameKind.Heartbeat, new Heartbeat(6, default, default, 0)))
+        using (PeerReply reply = await AskAsync(leader, FrameKind.Heartbeat, new Heartbeat(6, default, default, 0, 0)))
         {
             Assert.True(TermAnswer.Decode(reply.Body.Span)?.IsYes);
         }
@@ -272,7 +272,7 @@ public sealed class RaftClusterTests
         await bed.PrepareAsync(2, term: 5, entries: 3);
         await bed.StartAsync(2);
         LogPosition place = new(start, start > 0 ? 5 : 0);
-        using PeerReply reply = await AskAsync(bed, FrameKind.Heartbeat, new Heartbeat(6, place, place, 0));
+        using PeerReply reply = await AskAsync(bed, FrameKind.Heartbeat, new Heartbeat(6, place, place, 0, 0));
         Assert.Equal((CallOutcome.Answered, needs), (reply.Outcome, bed.Group(2).NeedsSnapshot));
     }
 
@@ -442,10 +442,7 @@ public sealed class RaftClusterTests
 
     private static PeerLinks ConnectAsFirstReplica(RaftClusterBed bed)
     {
-        PeerLinks links = new(GroupLogBed.Identity.Cluster, node: 99, TimeProvider.System, NullLogger.Instance)
-        {
-            Runs = PeerRuns.None,
-        };
+        PeerLinks links = new(GroupLogBed.Identity.Cluster, node: 99, TimeProvider.System, NullLogger.Instance);
         links.Directory.Set(2, bed.AddressOf(2));
         return links;
     }

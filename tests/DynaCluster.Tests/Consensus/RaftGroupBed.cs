@@ -69,7 +69,7 @@ public sealed class RaftGroupBed : ReplicatedLogBed, IAsyncDisposable
     {
         NodeLog node = new(_store, (message, cause) => throw new InvalidOperationException(message, cause));
         _thread = new NodeLogThread(node);
-        _links = new PeerLinks(GroupLogBed.Identity.Cluster, 1, _time, NullLogger.Instance) { Runs = PeerRuns.None };
+        _links = new PeerLinks(GroupLogBed.Identity.Cluster, 1, _time, NullLogger.Instance);
         _group = new RaftGroup(
             new RaftNode(node, _links, _time) { Fitness = new ScriptedFitness() },
             GroupLogBed.Identity, new Membership(GroupLogBed.Replica), _state,

@@ -18,21 +18,21 @@ public sealed class ReadFreshnessTests
     [Fact]
     public void Hazard22_a_replica_that_has_not_applied_what_the_leader_had_committed_is_not_fresh()
     {
-        _freshness.Heard(leaderCommit: 100, applied: 60);
+        _freshness.Heard(leaderCommit: 100, applied: 60, _freshness.Stamp);
         Assert.False(_freshness.IsFresh(applied: 99));
     }
 
     [Fact]
     public void A_replica_that_has_applied_what_the_leader_had_committed_is_fresh()
     {
-        _freshness.Heard(leaderCommit: 100, applied: 60);
+        _freshness.Heard(leaderCommit: 100, applied: 60, _freshness.Stamp);
         Assert.True(_freshness.IsFresh(applied: 100));
     }
 
     [Fact]
     public void Hazard22_a_replica_that_is_cut_off_is_fresh_for_a_short_while_only()
     {
-        _freshness.Heard(leaderCommit: 100, applied: 100);
+        _freshness.Heard(leaderCommit: 100, applied: 100, _freshness.Stamp);
         _time.Advance(Limits.FollowerLagMax - TimeSpan.FromMilliseconds(1));
         Assert.True(_freshness.IsFresh(applied: 100));
         _time.Advance(TimeSpan.FromMilliseconds(1));
@@ -60,7 +60,7 @@ public sealed class ReadFreshnessTests
     [Fact]
     public void Freshness_counts_from_when_the_leader_spoke_not_from_when_it_was_applied()
     {
-        _freshness.Heard(leaderCommit: 100, applied: 60);
+        _freshness.Heard(leaderCommit: 100, applied: 60, _freshness.Stamp);
         _time.Advance(Limits.FollowerLagMax);
         Assert.False(_freshness.IsFresh(applied: 100));
     }
@@ -70,7 +70,7 @@ public sealed class ReadFreshnessTests
     {
         for (long index = 0; index < 100; index++)
         {
-            _freshness.Heard(leaderCommit: index + 10, applied: index);
+            _freshness.Heard(leaderCommit: index + 10, applied: index, _freshness.Stamp);
             _time.Advance(Limits.FollowerLagMax / 50);
         }
 

@@ -81,7 +81,7 @@ internal sealed class RecoveryBed
             world.Run(async () =>
             {
                 bed.Cluster.Start();
-                await bed.Client.RegisterNodesAsync(FeatureLevels.Repair);
+                await bed.Client.RegisterNodesAsync();
                 await bed.Client.ChangeAsync(
                     new CatalogRequest { CreateTable = new CreateTableChange { Draft = NodeItems.Draft(Name) } },
                     static catalog => catalog.Find(Name)?.Definition.Status == TableStatus.Active);

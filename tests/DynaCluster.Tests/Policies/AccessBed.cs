@@ -22,7 +22,6 @@ internal sealed class AccessBed
     {
         _random = new Random(seed);
         NodeDefinition first = CatalogBed.Node(1, "a") with { Id = 1, State = NodeState.Active };
-        first.Level = FeatureLevels.Policies;
         Guid id = new([.. Enumerable.Repeat(seed, 16)]);
         Run(edit =>
         {
@@ -100,14 +99,6 @@ internal sealed class AccessBed
     {
         Reseal = new ResealChange { SealingKey = sealingKey, Revision = Identities.Revision, Keys = { keys } },
     });
-
-    /// <summary>Adds a node, or changes the level of a known one.</summary>
-    public ApiError? Register(byte number, uint level)
-    {
-        NodeDefinition node = CatalogBed.Node(number, "a");
-        node.Level = level;
-        return Run(edit => NodeRules.RegisterNode(edit, new RegisterNodeChange { Node = node }, s_now).Error);
-    }
 
     /// <summary>Runs the logic of `dyna policies check` for a user.</summary>
     public CheckAccessResponse Check(string user, string action, params (string Key, string Value)[] context)

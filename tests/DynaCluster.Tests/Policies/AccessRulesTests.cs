@@ -11,8 +11,6 @@ namespace DynaCluster.Tests.Policies;
 
 public sealed class AccessRulesTests
 {
-    private static readonly uint s_oldLevel = FeatureLevels.Policies - 1;
-
     private static readonly Dictionary<string, AccessRecord> s_invalid = new()
     {
         ["A user name must have"] = User("a*"),
@@ -299,6 +297,13 @@ public sealed class AccessRulesTests
     }
 
     [Fact]
+    public void An_import_accepts_the_same_policy_from_another_time()
+    {
+        _bed.Create(Policy("p"));
+        Assert.Null(_bed.Apply(AccessAction.Import, new AccessRecord(Assert.Single(_bed.Records)) { CreatedAtMs = 1 }));
+    }
+
+    [Fact]
     public void An_import_is_validated()
     {
         AssertFails("invalid id", _bed.Apply(AccessAction.Import, User("ann")));
@@ -306,54 +311,12 @@ public sealed class AccessRulesTests
         AssertFails("There is no such policy", _bed.Apply(AccessAction.Import, Group("staff", "p")));
     }
 
-    [Fact]
-    public void HazardS02_No_record_is_stored_until_every_node_enforces_policies()
-    {
-        Assert.Null(_bed.Register(2, s_oldLevel));
-        AccessRecord[] records = [User("ann"), Group("staff"), Role("app"), Policy("p"), Network("n", "10.0.0.0/8")];
-        Assert.All(records, record => AssertFails("start node 2", _bed.Apply(AccessAction.Create, record)));
-        AssertFails("start node 2", _bed.Apply(AccessAction.Import, Policy("p")));
-        AssertFails("start node 2", _bed.AddKey("ann", "KEY", "AWSLambdaDynamoDBExecutionRole"));
-        AssertFails("start node 2", _bed.Reseal(2));
-        Assert.Null(_bed.Register(2, FeatureLevels.Policies));
-        Assert.Null(_bed.Apply(AccessAction.Create, records));
-    }
-
-    [Theory]
-    [InlineData("dynacluster:HotKeys", true)]
-    [InlineData("dynacluster:H*", true)]
-    [InlineData("dynacluster:*", false)]
-    [InlineData("application-autoscaling:PutScalingPolicy", false)]
-    public void HazardS02_A_policy_that_an_older_node_cannot_compile_waits_for_the_upgrade(string action, bool waits)
-    {
-        AccessRecord policy =
-            Policy("p", $$$"""{"Statement":{"Effect":"Deny","Action":"{{{action}}}","Resource":"*"}}""");
-        if (waits)
-        {
-            AssertFails("start node 1", _bed.Apply(AccessAction.Create, policy));
-            AssertFails("start node 1", _bed.Apply(AccessAction.Import, policy));
-            Assert.Null(_bed.Register(1, FeatureLevels.Capacity));
-        }
-
-        Assert.Null(_bed.Apply(AccessAction.Create, policy));
-    }
-
-    [Fact]
-    public void HazardS02_After_the_first_record_an_older_node_is_rejected_even_if_the_record_is_deleted()
-    {
-        _bed.Create(Policy("p"));
-        Assert.Null(_bed.Apply(AccessAction.Delete, Policy("p")));
-        Assert.Same(ApiErrors.NodeEnforcesNoPolicies, _bed.Register(2, s_oldLevel));
-        Assert.Same(ApiErrors.NodeEnforcesNoPolicies, _bed.Register(1, s_oldLevel));
-    }
-
     [Theory]
     [InlineData(ManagedPolicies.ReadOnly)]
     [InlineData(ManagedPolicies.FullAccess)]
     [InlineData(ManagedPolicies.Administrator)]
-    public void A_user_that_has_only_keys_is_stored_in_the_form_that_older_nodes_read(string policy)
+    public void A_user_that_has_only_keys_has_no_record(string policy)
     {
-        Assert.Null(_bed.Register(2, s_oldLevel));
         Assert.Null(_bed.AddKey("ann", "KEY", policy));
         Assert.Equal([policy], Assert.Single(_bed.Identities.Users).Policies);
         Assert.Empty(_bed.Records);

@@ -81,13 +81,10 @@ public sealed class DenyAdviceTests
     [Theory]
     [InlineData("dynamodb:FutureAction", "")]
     [InlineData("application-autoscaling:*", "'StringEquals':{'application-autoscaling:service-namespace':'dynamodb'}")]
-    public void What_an_older_node_cannot_parse_needs_the_feature_level(string action, string condition)
+    public void An_Allow_may_name_an_unknown_action_or_the_key_of_auto_scaling(string action, string condition)
     {
         AccessBed bed = new();
         AccessRecord policy = AccessBed.Policy("p", Allow(action, "*", condition.Replace('\'', '"')));
-        Assert.Null(bed.Register(1, FeatureLevels.TolerantPolicies - 1));
-        AccessBed.AssertFails("not every node supports", bed.Apply(AccessAction.Create, policy));
-        Assert.Null(bed.Register(1, FeatureLevels.TolerantPolicies));
         bed.Create(policy, AccessBed.User("ann", "p"));
         CheckAccessResponse check = bed.Check("ann", "application-autoscaling:PutScalingPolicy");
         Assert.Equal(condition.Length > 0 ? (true, 0) : (false, 1), (check.Allowed, check.Warnings.Count));

@@ -9,7 +9,7 @@ internal sealed class ScriptedRegion : IRegionChannel
     public Func<DeliveryRequest, DeliveryResponse> OnDeliver { get; set; }
         = static _ => new DeliveryResponse { Verdict = DeliveryVerdict.Taken };
 
-    public Func<SyncRequest, SyncResponse> OnSync { get; set; } = static _ => new SyncResponse();
+    public Func<SyncRequest, SyncResponse> OnSync { get; set; } = static _ => new() { AcceptsPartial = true };
 
     public Func<RegionDigestRequest, RegionDigestResponse> OnDigest { get; set; }
         = static _ => new RegionDigestResponse { Refusal = "not asked for in this test" };

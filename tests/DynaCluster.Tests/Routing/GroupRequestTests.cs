@@ -48,7 +48,7 @@ public sealed class GroupRequestTests
     [InlineData(RequestFate.Refused, "ServiceUnavailable")]
     [InlineData(RequestFate.NotApplied, "ServiceUnavailable")]
     [InlineData(RequestFate.Unknown, "InternalServerError")]
-    public void An_error_of_the_catalog_is_read_by_older_programs(RequestFate fate, string type)
+    public void An_error_of_the_catalog_is_in_its_separate_fields(RequestFate fate, string type)
     {
         RequestError error = new() { Fate = fate, Type = type, Message = "why", LeaderNode = 3 };
         CatalogResponse response = CatalogResponse.Failed(error);

@@ -52,16 +52,8 @@ public sealed class PartitionClientTests
     [Fact]
     public async Task The_code_of_a_rejection_arrives_whatever_its_message_says()
     {
-        RequestError sent = RequestErrors.Refused(ApiErrors.NodesKnowNoBackups with { Message = "reworded" });
+        RequestError sent = RequestErrors.Refused(ApiErrors.JournalMoved with { Message = "reworded" });
         _partitions.OnWrite = _ => new WriteResponse { Error = RequestError.Parser.ParseFrom(sent.ToByteArray()) };
-        Assert.Equal(ErrorCode.BackupsNeedUpgrade, (await WriteAsync()).Error?.Code);
-    }
-
-    [Fact]
-    public async Task The_rejection_of_an_older_node_gets_its_code_from_the_message()
-    {
-        _partitions.OnWrite = _ => Failed(
-            RequestFate.Refused, "ValidationException", "The group's journal position has moved.");
         Assert.Equal(ErrorCode.JournalMoved, (await WriteAsync()).Error?.Code);
     }
 

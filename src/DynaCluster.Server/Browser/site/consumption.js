@@ -18,12 +18,9 @@ export const useCapacity = (table) =>
 
 /** Says why the figures are missing or incomplete. @param {{ answer: Answer<CapacityStatus> }} props */
 export function CapacityState({ answer }) {
-  const { olderNodes = [], unreachableNodes = [], unreachableGroups: groups = [] } = answer.value ?? {}
+  const { unreachableNodes = [], unreachableGroups: groups = [] } = answer.value ?? {}
   return html`<${PendingOrDenied} answer=${answer} what="this table's capacity"
       action="the permission dynacluster:CapacityStatus" />
-    ${olderNodes.length > 0 && html`<p class="notice warn">
-      Throttling and auto scaling are paused until these nodes are upgraded: ${olderNodes.join(', ')}.
-    </p>`}
     ${groups.length > 0 && html`<p class="notice warn">
       ${`History or scaling activity is missing, because these groups did not respond: ${groups.join(', ')}.`}
     </p>`}

@@ -84,7 +84,7 @@ function sectionsOf(metrics, only, minutes) {
   const age = now - Math.min(...nodes.map((node) => Number(node.timesMs[0] ?? now)))
   const steps = (minutes ?? SPANS.find((span) => span * MINUTE_MS >= age) ?? 60) * MINUTE_MS / STEP_MS
   const times = Array.from({ length: steps + 1 }, (_, i) => now - now % STEP_MS - (steps - i) * STEP_MS)
-  const all = metrics.nodes.find((node) => node.series[0]?.section)?.series ?? [] // older nodes name no sections
+  const all = metrics.nodes.find((node) => node.series.length > 0)?.series ?? []
   /** @param {MetricSeries} series */
   const hasData = ({ title }) => nodes.some((node) => valuesOf(node, title, times).some((value) => value !== null))
   return html`

@@ -30,7 +30,7 @@ function gapsOf({ unreachableNodes, uncountingNodes, lateNodes, hasHiddenTables,
       && html`${`These nodes are unreachable: ${unreachableNodes.join(', ')}. ${skipped} See the `}
         <a href="#/overview">Overview</a>.`,
     uncountingNodes.length > 0 && `These nodes do not count requests: ${uncountingNodes.join(', ')}. ${skipped} `
-      + 'Remove --patterns off, or finish the upgrade.',
+      + 'Remove --patterns off.',
     lateNodes.length > 0 && 'These nodes are missing the requests from before a restart or a partial reset: '
       + `${lateNodes.join(', ')}. Reset the counts to start again on all nodes.`,
     hasHiddenTables && 'Your policies hide some tables or indexes.',

@@ -73,7 +73,7 @@ type ResourceStatus = {
   reads: BucketStatus, writes: BucketStatus,
 }
 type CapacityStatus = {
-  mode: string, olderNodes: Int64[], unreachableNodes: Int64[], unreachableGroups: number[],
+  mode: string, unreachableNodes: Int64[], unreachableGroups: number[],
   resources: ResourceStatus[], activities: ScalingActivity[],
 }
 type HotKey = {

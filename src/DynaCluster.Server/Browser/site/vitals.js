@@ -53,9 +53,7 @@ const REQUESTS = {
     return { value: `${figure(failed)}/s`, tone: failed > 0 ? 'bad' : undefined, link: BY_ERRORS, note }
   },
   Throttled(nodes) {
-    // A batch that is partly throttled succeeds, so only the second series has it. Older nodes have only the first.
-    const rate = sum(nodes.map((node) =>
-      Math.max(rateOf([node], 'Throttled requests'), rateOf([node], 'Throttled requests and items of batches'))))
+    const rate = rateOf(nodes, 'Throttled requests and items of batches')
     const note = 'requests or items of batches, by capacity limits or overload'
     return { value: `${figure(rate)}/s`, tone: rate > 0 ? 'warn' : undefined, link: BY_THROTTLING, note }
   },

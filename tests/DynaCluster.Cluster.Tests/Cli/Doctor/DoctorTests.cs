@@ -113,15 +113,13 @@ public sealed class DoctorTests : IAsyncLifetime
     {
         await using ServerTrio trio = await ServerTrio.StartAsync(Token, FormerBuild.Server, groups: 1);
         string[] first = ["--endpoint", trio.Nodes.Places[0].GrpcAddress];
-        Assert.Contains("too old", (await LabCli.RunInAsync(_folder.Path, ["doctor", .. first])).Output);
         await trio.Nodes.TerminateAsync(0);
         trio.Nodes.Start(0);
         await trio.WaitUntilWholeAsync(Token);
 
         DoctorReport report = await ExamineAsync(first);
 
-        Assert.Contains("on node 1; an older one on node 2, 3.", report["versions"]);
-        report.AssertHas("unchecked-node");
+        Assert.Matches("on node 1; .*fe19441a.* on node 2, 3", report["versions"]);
     }
 
     [Fact(Explicit = true)]

@@ -91,17 +91,6 @@ public sealed class ConsistentIndexApiTests
         Assert.Equal(Unsupported, await RejectionOfAsync(() => CountAsync(server.Client, "new")));
     }
 
-    [Fact(Explicit = true)]
-    public async Task The_tag_needs_its_feature_level()
-    {
-        await using RegionServer server = new("us-east-1", "--hold-level");
-        await server.StartAsync();
-
-        Assert.Contains("--hold-level", await RejectionOfAsync(() => CreateAsync(server.Client, "on")));
-        string arn = await CreateAsync(server.Client, tag: null);
-        Assert.Contains("--hold-level", await RejectionOfAsync(() => TagAsync(server.Client, arn, "on")));
-    }
-
     private static Dictionary<string, AttributeValue> Item(string key, string state)
         => new() { ["pk"] = new(key), ["phase"] = new(state) };
 

@@ -158,15 +158,6 @@ public sealed class EnforcementTests
     });
 
     [Fact]
-    public void An_older_node_makes_enforcement_pause() => Run(3, async cluster =>
-    {
-        cluster.Catalog.Apply(static edit => edit.Store(
-            edit.ReadNodes().Append(new() { Id = 9, State = NodeState.Active, Level = FeatureLevels.Policies })));
-        cluster.Forge = static _ => Assert.Fail("An older leader would not answer.");
-        AssertNear(1000, await cluster.LoadAsync(2, 500, 1), 0.02);
-    });
-
-    [Fact]
     public void An_unused_table_is_not_reported() => Run(3, async cluster =>
     {
         await cluster.LoadAsync(3, 2 * Rate, 0, 1, 2);

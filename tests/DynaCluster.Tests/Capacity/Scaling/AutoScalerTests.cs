@@ -39,20 +39,6 @@ public sealed class AutoScalerTests
     });
 
     [Fact]
-    public void HazardK19_the_minutes_in_which_an_older_node_paused_the_reports_are_unknown() => Run(async cluster =>
-    {
-        void SetLevel(uint level) => cluster.Catalog.Apply(edit => edit.Store(edit.ReadNodes()
-            .Where(static node => node.Id != 9).Append(new() { Id = 9, State = NodeState.Active, Level = level })));
-        SetLevel(FeatureLevels.Policies);
-        await cluster.PassAsync(20 * 60);
-        SetLevel(FeatureLevels.Capacity);
-        await cluster.PassAsync(10 * 60);
-        Assert.Equal(100, cluster.Catalog.Table.WriteCapacityUnits);
-        await cluster.PassAsync(8 * 60);
-        Assert.Equal(10, cluster.Catalog.Table.WriteCapacityUnits);
-    });
-
-    [Fact]
     public void HazardK08_a_change_that_was_computed_from_other_units_is_ignored() => Run(async cluster =>
     {
         bool isChanged = false;

@@ -1,4 +1,3 @@
-using DynaCluster.Cli.Commands;
 using DynaCluster.Cli.Views;
 using DynaCluster.Protocol;
 
@@ -64,20 +63,6 @@ public sealed class CapacityViewTests
     public void Older_and_unreachable_nodes_are_named(string text) => Assert.Contains(
         text, Text(new() { OlderNodes = { 2 }, UnreachableNodes = { 3, 4 }, UnreachableGroups = { 5 } }),
         StringComparison.Ordinal);
-
-    [Theory]
-    [InlineData(ThroughputMode.On, ThroughputMode.On, 1, true)]
-    [InlineData(ThroughputMode.Off, ThroughputMode.Strict, 1, true)]
-    [InlineData(ThroughputMode.Off, ThroughputMode.Off, 1, false)]
-    [InlineData(ThroughputMode.On, ThroughputMode.On, 0, false)]
-    public void Capacity_is_paused_if_it_is_turned_on_and_a_node_is_older(
-        ThroughputMode cluster, ThroughputMode table, int olderNodes, bool isPaused)
-        => Assert.Equal(isPaused, StatusCommand.IsCapacityPaused(new()
-        {
-            Mode = cluster,
-            OlderNodes = { Enumerable.Repeat(2UL, olderNodes) },
-            Resources = { new ResourceStatus(Table("orders", new())) { Mode = table } },
-        }));
 
     [Fact]
     public void A_hot_key_has_its_share_and_leader_and_no_control_characters()

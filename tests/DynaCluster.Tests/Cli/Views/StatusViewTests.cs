@@ -57,31 +57,11 @@ public sealed class StatusViewTests
         Assert.Contains(text, Render(status), StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData(false, "Unavailable features: capacity limits, auto scaling and usage records")]
-    [InlineData(true, "Capacity limits are not enforced and auto scaling is paused")]
-    [InlineData(null, "If capacity limits or auto scaling are turned on, they are paused")]
-    public void It_says_that_an_older_node_holds_back_capacity(bool? isPaused, string text)
-    {
-        ClusterStatusResponse status = StatusBed.Cluster();
-        status.Nodes[1].Definition.Level = FeatureLevels.Capacity - 1;
-        Assert.Contains(text, Render(status, width: 200, isPaused: isPaused), StringComparison.Ordinal);
-    }
-
     [Fact]
     public void It_warns_of_stopping_a_removed_node_that_still_has_copies()
         => Assert.Contains(
             "Node 3 is removed but still has replicas of 1 group. Keep it running.",
             Render(StatusBed.Cluster(removed: [3])), StringComparison.Ordinal);
-
-    [Fact]
-    public void It_names_the_node_that_keeps_the_way_back_open()
-    {
-        ClusterStatusResponse status = StatusBed.Cluster();
-        Assert.DoesNotContain("--hold-level", Render(status), StringComparison.Ordinal);
-        status.Nodes[1].Definition.Level = 1;
-        Assert.Contains("Node 2 runs an older version or uses --hold-level", Render(status), StringComparison.Ordinal);
-    }
 
     [Fact]
     public void It_has_the_names_of_a_lab_beside_the_ids()
@@ -145,8 +125,7 @@ public sealed class StatusViewTests
     public void No_zone_limits_a_cluster_with_even_or_spare_zones(params long[] gigabytes)
         => Assert.Null(ZoneSize.FindLimiting(StatusBed.WithDisks(gigabytes)));
 
-    private static string Render(
-        ClusterStatusResponse status, bool isLab = false, int width = 80, bool? isPaused = false)
+    private static string Render(ClusterStatusResponse status, bool isLab = false, int width = 80)
     {
         using StringWriter output = new();
         IAnsiConsole console = AnsiConsole.Create(new AnsiConsoleSettings
@@ -158,7 +137,7 @@ public sealed class StatusViewTests
         });
         console.Profile.Width = width;
         Dictionary<ulong, string> names = isLab ? new() { [1] = "n2", [2] = "n1", [3] = "n3" } : [];
-        console.Write(StatusView.Of(StatusReport.Of(status, s_time, names) with { CapacityPaused = isPaused }, s_time));
+        console.Write(StatusView.Of(StatusReport.Of(status, s_time, names), s_time));
         return output.ToString();
     }
 }

@@ -72,7 +72,7 @@ public sealed class DirectLinkTests : IAsyncDisposable
     {
         int calls = 0;
         _gate = (call, next) => Interlocked.Increment(ref calls) == 1 ? Task.CompletedTask : next(call);
-        PeerConnect grpc = new GrpcPeers(s_caller.Cluster, 1, null, new(s_caller.Run, static _ => false)).ConnectAsync;
+        PeerConnect grpc = new GrpcPeers(s_caller.Cluster, 1, null, s_caller.Run).ConnectAsync;
         PeerConnection connection =
             await new DirectPeer(s_caller, null, RaftLoop.For(0)!, grpc).ConnectAsync(await ListenAsync(), Token);
         connection.Abort();
@@ -87,7 +87,7 @@ public sealed class DirectLinkTests : IAsyncDisposable
         int calls = 0;
         _gate = (call, next) => Interlocked.Increment(ref calls) == 1 ? Task.CompletedTask : next(call);
         NodeAddress node = await ListenAsync();
-        PeerConnect grpc = new GrpcPeers(s_caller.Cluster, 1, null, new(s_caller.Run, static _ => false)).ConnectAsync;
+        PeerConnect grpc = new GrpcPeers(s_caller.Cluster, 1, null, s_caller.Run).ConnectAsync;
         using CancellationTokenSource first = new(), second = new();
         DirectPeer peer = new(s_caller, null, RaftLoop.For(0)!, async (address, token) =>
         {
@@ -108,7 +108,6 @@ public sealed class DirectLinkTests : IAsyncDisposable
         NodeAddress node = await ListenAsync();
         Assert.True(await IsAdmittedAsync(node, s_caller));
         Assert.False(await IsAdmittedAsync(node, s_caller with { Run = 78 }));
-        Assert.False(await IsAdmittedAsync(node, s_caller with { Run = 0 }));
         Assert.False(await IsAdmittedAsync(node, s_caller with { Cluster = Guid.AllBitsSet }));
     }
 
@@ -218,7 +217,7 @@ public sealed class DirectLinkTests : IAsyncDisposable
     {
         PeerLinks links = new(LinkNode.Cluster, node, new FakeTimeProvider(), _log, certificates)
         {
-            Runs = new PeerRuns(s_caller.Run, static _ => true),
+            Run = s_caller.Run,
             IsDirect = isDirect,
         };
         _open.Push(links);

@@ -24,17 +24,14 @@ public sealed class LinkNode : IAsyncDisposable
     /// <summary>The port is kept while it is closed, so that the node opens again at the same address.</summary>
     public NodeAddress Address { get; private set; } = new("127.0.0.1", 0);
 
-    /// <param name="claims">The cluster that its streams name, so that they are admitted like those of an older
-    /// version, which name none.</param>
+    /// <param name="claims">The cluster that its streams name, so that they are admitted although their frames
+    /// name another.</param>
     public static async Task<LinkNode> OpenAsync(
         ulong id, TimeProvider? time = null, Guid? cluster = null, Guid? claims = null)
     {
         LinkLog log = new(id);
-        PeerConnect? connect = claims is { } other ? new GrpcPeers(other, id, null, PeerRuns.None).ConnectAsync : null;
-        LinkNode node = new(new PeerLinks(cluster ?? Cluster, id, time ?? TimeProvider.System, log, connect)
-        {
-            Runs = PeerRuns.None,
-        }, log);
+        PeerConnect? connect = claims is { } other ? new GrpcPeers(other, id, null, run: 0).ConnectAsync : null;
+        LinkNode node = new(new PeerLinks(cluster ?? Cluster, id, time ?? TimeProvider.System, log, connect), log);
         await node.OpenPortAsync();
         return node;
     }

@@ -97,8 +97,7 @@ public sealed class LinkReconnectTests
         {
             attempts++;
             throw new IOException("nobody there");
-        })
-        { Runs = PeerRuns.None };
+        });
         links.Directory.Set(LinkPair.Far, new NodeAddress("nowhere", 1));
         List<int> pauses = [];
         for (int round = 0; round < 7; round++)

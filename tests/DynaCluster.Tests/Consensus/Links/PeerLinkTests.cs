@@ -12,7 +12,7 @@ public sealed class PeerLinkTests : IAsyncDisposable
 
     public PeerLinkTests()
     {
-        _links = new PeerLinks(LinkNode.Cluster, 1, _time, new LinkLog(1), _peer.ConnectAsync) { Runs = PeerRuns.None };
+        _links = new PeerLinks(LinkNode.Cluster, 1, _time, new LinkLog(1), _peer.ConnectAsync);
         _links.Directory.Set(LinkPair.Far, new NodeAddress("fake", 1));
     }
 

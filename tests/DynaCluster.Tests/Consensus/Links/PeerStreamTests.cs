@@ -52,7 +52,7 @@ public sealed class PeerStreamTests
     private static Task<PeerConnection> ConnectAsync(LinkNode node)
         => Phase.InAsync("connect", PeersOf(LinkNode.Cluster).ConnectAsync(node.Address, Token));
 
-    private static GrpcPeers PeersOf(Guid cluster) => new(cluster, 1, tls: null, PeerRuns.None);
+    private static GrpcPeers PeersOf(Guid cluster) => new(cluster, 1, tls: null, run: 0);
 
     private static async Task<RpcException> SendAsync(Action<byte[]> spoil)
     {

@@ -87,10 +87,7 @@ public sealed class NodeLogCrashTests
         {
             RecordingState state = new();
             ReplicaIdentity identity = GroupLogBed.Identity with { Group = group };
-            PeerLinks links = new(identity.Cluster, 1, TimeProvider.System, NullLogger.Instance)
-            {
-                Runs = PeerRuns.None,
-            };
+            PeerLinks links = new(identity.Cluster, 1, TimeProvider.System, NullLogger.Instance);
             RaftGroup log = new(
                 new RaftNode(node, links, TimeProvider.System) { Fitness = new ScriptedFitness() },
                 identity, new Membership(identity.Replica), state,

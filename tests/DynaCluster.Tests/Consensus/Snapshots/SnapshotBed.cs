@@ -20,8 +20,7 @@ public sealed class SnapshotBed : IAsyncDisposable
 
     private readonly TemporaryFolder _folder = new();
     private readonly PeerLinks _links = new(
-        GroupLogBed.Identity.Cluster, 1, TimeProvider.System, NullLogger.Instance)
-    { Runs = PeerRuns.None };
+        GroupLogBed.Identity.Cluster, 1, TimeProvider.System, NullLogger.Instance);
 
     private NodePort? _port;
 

@@ -1,5 +1,4 @@
 using DynaCluster.Model;
-using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
 using DynaCluster.Simulation.Workloads;
@@ -208,20 +207,6 @@ public sealed class AimedRewindTests
         Assert.Empty(await bed.ListAsync(JobKind.Rewind));
     });
 
-    [Fact]
-    public void An_aim_needs_its_feature_level_and_then_keeps_older_nodes_out() => RecoveryBed.Run(async bed =>
-    {
-        await bed.PrepareRewindAsync();
-        AimedRewind rewind = new() { Window = await bed.WindowAsync(() => bed.FillAsync(2)), Attributes = { "v" } };
-        Assert.Equal(ApiErrors.NodesLackAimedRewinds.Message, (await bed.BeginRewindAsync(rewind)).Refusal);
-        await ReachLevelAsync(bed);
-
-        await bed.RewindAsync(rewind);
-
-        CatalogResponse older = await bed.Client.AskAsync(BackupClient.Registration(0, FeatureLevels.AimedRewind - 1));
-        Assert.Equal(ApiErrors.NodeLacksAimedRewinds.Message, older.ErrorMessage);
-    });
-
     private static int ConditionBytes(Job job) => job.Rewind.Aim?.Condition.Length ?? 0;
 
     private static byte[] Product(string key, long price, long stock = 1)
@@ -233,13 +218,8 @@ public sealed class AimedRewindTests
         ExpressionAttributeValues = { [":price"] = new AttributeValue { N = $"{price}" } },
     };
 
-    private static Task ReachLevelAsync(RecoveryBed bed) => bed.Client.ChangeAsync(
-        BackupClient.Registration(0, FeatureLevels.AimedRewind),
-        static catalog => catalog.Reaches(FeatureLevels.AimedRewind));
-
     private static void Run(Func<RecoveryBed, Task> test) => RecoveryBed.Run(async bed =>
     {
-        await ReachLevelAsync(bed);
         await Task.WhenAll("abcdef".Select(key => bed.PutAsync(Product($"{key}", price: 10))));
         await bed.ProtectAsync();
         await test(bed);

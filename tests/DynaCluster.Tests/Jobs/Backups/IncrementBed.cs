@@ -1,6 +1,5 @@
 using DynaCluster.Protocol;
 using DynaCluster.Simulation.Nodes;
-using DynaCluster.Simulation.Workloads;
 
 namespace DynaCluster.Tests.Jobs.Backups;
 
@@ -23,14 +22,9 @@ internal static class IncrementBed
         },
         Forms);
 
-    public static Task UpgradeAsync(this RecoveryBed bed) => bed.Client.ChangeAsync(
-        BackupClient.Registration(0, FeatureLevels.Incremental),
-        static catalog => catalog.Reaches(FeatureLevels.Incremental));
-
     /// <returns>The first backup.</returns>
     public static async Task<Job> ScheduleAsync(this RecoveryBed bed, int keep)
     {
-        await bed.UpgradeAsync();
         await bed.Client.ProtectAsync(RecoveryBed.Name, days: 35);
         await bed.Client.UntilAsync(_ => bed.Table.RecoveryWindow.CopiedAtMs > 0);
         Assert.Null((await bed.Client.AskAsync(Schedule(keep))).Error);

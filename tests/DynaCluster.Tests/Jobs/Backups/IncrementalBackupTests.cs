@@ -1,8 +1,6 @@
 using DynaCluster.Archive.Formats;
-using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
-using DynaCluster.Simulation.Workloads;
 using DynaCluster.Tests.Archive;
 using DynaCluster.Tests.Node.Items;
 
@@ -89,7 +87,7 @@ public sealed class IncrementalBackupTests
             ArchiveManifest manifest = await Manifests.ReadAsync(
                 bed.Archive.Open(bed.Cluster.World.Time), $"{second.Directory}/{Manifests.Backup}", default);
             Assert.Equal(4, manifest.Ranges.SelectMany(static range => range.Corrections).Sum(static one => one.Items));
-            Assert.Equal((full.Id, ArchiveIdentity.IncrementalFormat), (manifest.Backup.Full, manifest.MinimumReader));
+            Assert.Equal((full.Id, ArchiveIdentity.Format), (manifest.Backup.Full, manifest.MinimumReader));
             Assert.Empty(bed.FilesWith(first.Directory));
             Assert.Equal(await bed.ReadAsync(), await bed.RestoreAsync(second));
         });
@@ -247,21 +245,6 @@ public sealed class IncrementalBackupTests
             Assert.Null(backup.Backup.Full);
             Assert.Equal(await bed.ReadAsync(), await bed.RestoreAsync(backup));
         }
-    });
-
-    [Fact]
-    public void An_incremental_schedule_needs_its_level_and_then_keeps_older_nodes_out() => RecoveryBed.Run(async bed =>
-    {
-        Assert.Equal(
-            ApiErrors.NodesLackIncrementalBackups.Message,
-            (await bed.Client.AskAsync(IncrementBed.Schedule(1))).Error?.Message);
-        Assert.Null(bed.Table.BackupSchedule);
-
-        await bed.ScheduleAsync(keep: 1);
-
-        CatalogResponse response =
-            await bed.Client.AskAsync(BackupClient.Registration(0, FeatureLevels.Incremental - 1));
-        Assert.Equal(ApiErrors.NodeLacksIncrementalBackups.Message, response.ErrorMessage);
     });
 
     [Fact]

@@ -9,14 +9,9 @@ internal static class RewindBed
 {
     extension(RecoveryBed bed)
     {
-        public Task ReachRewindLevelAsync() => bed.Client.ChangeAsync(
-            BackupClient.Registration(0, FeatureLevels.Rewind),
-            static catalog => catalog.Reaches(FeatureLevels.Rewind));
-
         /// <summary>Gives the table a journal, and the items key-0 to key-19 the value 1.</summary>
         public async Task PrepareRewindAsync()
         {
-            await bed.ReachRewindLevelAsync();
             await bed.FillAsync(1);
             await bed.ProtectAsync();
         }

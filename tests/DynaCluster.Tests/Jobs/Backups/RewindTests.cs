@@ -242,11 +242,9 @@ public sealed class RewindTests
         });
 
     [Fact]
-    public void A_window_must_be_in_the_journal_and_all_nodes_must_know_rewinds() => RecoveryBed.Run(async bed =>
+    public void A_window_must_be_in_the_journal() => RecoveryBed.Run(async bed =>
     {
         RewindWindow early = await bed.WindowAsync(() => bed.FillAsync(2));
-        Assert.Equal(ApiErrors.NodesKnowNoRewinds.Message, (await bed.BeginRewindAsync(early)).Refusal);
-        await bed.ReachRewindLevelAsync();
         Assert.Contains("has no journal", (await bed.BeginRewindAsync(early)).Refusal);
         await bed.ProtectAsync();
         RewindWindow valid = await bed.WindowAsync(() => bed.FillAsync(3));

@@ -6,7 +6,6 @@ using DynaCluster.Model.Time;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Recovery;
 using DynaCluster.Simulation.Nodes;
-using DynaCluster.Simulation.Workloads;
 using DynaCluster.Tests.Node.Items;
 
 namespace DynaCluster.Tests.Jobs.Exports;
@@ -30,8 +29,6 @@ public sealed class ExportJobTests
         => RecoveryBed.Run(
             async bed =>
             {
-                await new Connection(bed.Cluster.World, bed.Cluster, 0)
-                    .ChangeCatalogAsync(BackupClient.Registration(0, FeatureLevels.BulkPut));
                 await bed.ProtectAsync();
                 await bed.FillAsync(1, count: 3);
                 long from = await NowAsync(bed);

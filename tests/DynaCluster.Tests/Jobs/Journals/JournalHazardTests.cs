@@ -5,7 +5,6 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Model.Time;
 using DynaCluster.Protocol;
 using DynaCluster.Simulation.Nodes;
-using DynaCluster.Simulation.Workloads;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Tests.Node.Items;
 
@@ -151,15 +150,6 @@ public sealed class JournalHazardTests
         bed.Archive.IsUnreachable = false;
         Assert.Equal(items, await bed.RestoreAsync(await bed.Client.WaitAsync(await backup)));
         await bed.Client.UntilAsync(_ => !KeepsChanges(bed));
-    });
-
-    [Fact]
-    public void HazardR14_An_older_version_cannot_join_once_the_archive_is_in_use() => RecoveryBed.Run(async bed =>
-    {
-        await bed.BackUpAsync();
-        CatalogResponse response = await new Connection(bed.Cluster.World, bed.Cluster, 0)
-            .ChangeCatalogAsync(BackupClient.Registration(1, FeatureLevels.Loads)) ?? new();
-        Assert.Equal(ApiErrors.NodeRecordsNothing.Message, response.ErrorMessage);
     });
 
     [Fact]

@@ -1,6 +1,5 @@
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
-using DynaCluster.Tests.Jobs.Backups;
 using DynaCluster.Tests.Node.Items;
 
 namespace DynaCluster.Tests.Jobs.Maintenance;
@@ -10,7 +9,6 @@ public sealed class DefaultProtectionTests
     [Fact]
     public void New_and_restored_tables_are_protected_and_existing_ones_are_not() => RecoveryBed.Run(async bed =>
     {
-        await bed.ReachRewindLevelAsync();
         await bed.FillAsync(1);
         Assert.Null(await SetAsync(bed, DefaultProtection.Standard));
 
@@ -34,7 +32,6 @@ public sealed class DefaultProtectionTests
     [Fact]
     public void The_first_scheduled_backup_is_made_after_one_interval() => RecoveryBed.Run(async bed =>
     {
-        await bed.ReachRewindLevelAsync();
         await SetAsync(bed, DefaultProtection.Standard);
         await CreateAsync(bed, "created");
 
@@ -48,7 +45,6 @@ public sealed class DefaultProtectionTests
     [Fact]
     public void A_table_that_is_created_while_the_archive_is_down_is_protected_later() => RecoveryBed.Run(async bed =>
     {
-        await bed.ReachRewindLevelAsync();
         await SetAsync(bed, DefaultProtection.Standard);
         bed.Archive.IsUnreachable = true;
         await bed.PassAsync(6);
@@ -60,11 +56,9 @@ public sealed class DefaultProtectionTests
     });
 
     [Fact]
-    public void Invalid_settings_and_older_nodes_are_rejected() => RecoveryBed.Run(async bed =>
+    public void Invalid_settings_are_rejected() => RecoveryBed.Run(async bed =>
     {
         DefaultProtection standard = DefaultProtection.Standard;
-        Assert.Equal(ApiErrors.NodesKnowNoRewinds.Message, await SetAsync(bed, standard));
-        await bed.ReachRewindLevelAsync();
 
         Assert.Equal(
             ApiErrors.RecoveryPeriodInvalid.Message, await SetAsync(bed, new(standard) { RecoveryPeriodDays = 36 }));

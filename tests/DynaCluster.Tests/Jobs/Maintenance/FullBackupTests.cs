@@ -75,24 +75,6 @@ public sealed class FullBackupTests
             Assert.Equal(await bed.ReadAsync(), await bed.Client.ReadBackupAsync(backup));
         });
 
-    /// <summary>Earlier versions delete only below copies, journal and catalog, the directories below backups and jobs
-    /// that have no manifest, and the directory of a backup that is deleted.</summary>
-    [Fact]
-    public void No_file_is_where_an_earlier_version_would_sweep_it() => IncrementBed.Run(9, async (bed, full) =>
-    {
-        await bed.NextAsync();
-        await bed.FillAsync(2, count: 3);
-        Job dependent = await bed.NextAsync();
-
-        bool IsSwept(string key) => key.Split('/') is [_, _, var kind, var name, ..]
-            && (kind is "copies" or "journal" or "catalog" || (kind is "backups" or "jobs" && (name == full.Id.Name
-                || !bed.Archive.Files.ContainsKey($"{key[..key.LastIndexOf('/')]}/{Manifests.Backup}"))));
-        SortedDictionary<string, string> items = await bed.ReadAsync();
-        bed.Archive.Files.Keys.Where(IsSwept).ToList().ForEach(key => bed.Archive.Files.Remove(key));
-
-        Assert.Equal(items, await bed.Client.ReadBackupAsync(dependent));
-    });
-
     [Fact]
     public void The_files_are_verified_when_they_are_new_and_then_weekly() => IncrementBed.Run(1, async (bed, full) =>
     {

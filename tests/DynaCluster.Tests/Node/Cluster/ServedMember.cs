@@ -110,7 +110,7 @@ internal sealed class ServedMember : IAsyncDisposable
             using CancellationTokenSource ending =
                 CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, member._closing.Token);
             CatalogFeed feed = new(member.View, static () => true, () => member.IsFresh, TimeProvider.System);
-            await foreach (CatalogCopy copy in feed.ReadAsync(request.AcceptsKeptStreams, ending.Token))
+            await foreach (CatalogCopy copy in feed.ReadAsync(ending.Token))
             {
                 await copies.WriteAsync(copy, ending.Token);
             }

@@ -11,13 +11,5 @@ internal sealed class SilentOwner : INodeOwner
     {
     }
 
-    public void NoteSplitGroup()
-    {
-    }
-
-    public void NoteRunRecord()
-    {
-    }
-
     public void Restart() => throw new NotSupportedException();
 }

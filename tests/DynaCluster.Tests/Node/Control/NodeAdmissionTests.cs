@@ -59,6 +59,16 @@ public sealed class NodeAdmissionTests
         Assert.NotNull((await JoinAsync("new", isStorage: false)).Node);
     }
 
+    [Theory]
+    [InlineData(1u, true)]
+    [InlineData(FeatureLevels.Lowest, false)]
+    public async Task A_node_joins_below_the_lowest_level_only_while_the_cluster_holds_one(uint held, bool joins)
+    {
+        _view.Advance(Catalogs.Of(1, [new NodeDefinition(Catalogs.Node(9)) { Level = held }]));
+        JoinResponse response = await JoinAsync("new", level: 1);
+        Assert.Equal((joins, !joins), (response.Node is not null, response.Refusal.Contains("is older than")));
+    }
+
     private static ByteString IncarnationOf(string name) => ByteString.CopyFromUtf8(name.PadRight(16));
 
     private async Task RegisterAndShowAsync(string name)
@@ -67,10 +77,11 @@ public sealed class NodeAdmissionTests
         _view.Advance(Catalogs.Of(2, [(await JoinAsync(name)).Node]));
     }
 
-    private Task<JoinResponse> JoinAsync(string name, bool isStorage = true)
+    private Task<JoinResponse> JoinAsync(string name, bool isStorage = true, uint level = FeatureLevels.Lowest)
     {
         NodeDefinition node =
             new() { Zone = "a", NodeAddress = Address, Incarnation = IncarnationOf(name), Storage = isStorage };
+        node.Level = level;
         return new NodeAdmission(_view, _leader, _ => _responder).AdmitAsync(
             new JoinRequest { Region = "us-east-1", Account = "000000000000", Node = node },
             TestContext.Current.CancellationToken);

@@ -27,10 +27,7 @@ public sealed class ReplicaFoldersTests : IAsyncLifetime
 
     private readonly TemporaryFolder _folder = new();
     private readonly RocksResources _resources = new(32 * 1024 * 1024, 32 * 1024 * 1024);
-    private readonly PeerLinks _links = new(s_cluster, 1, TimeProvider.System, NullLogger.Instance)
-    {
-        Runs = PeerRuns.None,
-    };
+    private readonly PeerLinks _links = new(s_cluster, 1, TimeProvider.System, NullLogger.Instance);
     private OpenReplica _leader = null!; // set by InitializeAsync
     private SnapshotStore _shelf = null!; // set by InitializeAsync
     private NodePort _port = null!; // set by InitializeAsync
@@ -270,7 +267,7 @@ public sealed class ReplicaFoldersTests : IAsyncLifetime
     }
 
     private ReplicaFolders FoldersOf(string root, NodeLog node)
-        => new(Path.Combine(root, "groups"), node, _resources, TimeProvider.System) { Installing = static _ => { } };
+        => new(Path.Combine(root, "groups"), node, _resources, TimeProvider.System);
 
     private async Task<OpenReplica> OpenAsync(string root, ReplicaIdentity identity)
     {

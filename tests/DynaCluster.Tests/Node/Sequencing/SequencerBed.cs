@@ -48,7 +48,6 @@ internal sealed class SequencerBed : IDisposable
         Schemas = new GroupSchemas(State);
         Sequencer = new GroupSequencer(new SequencerParts
         {
-            AllowsClockReset = static () => true,
             Serving = static () => { },
             Log = Log,
             State = State,

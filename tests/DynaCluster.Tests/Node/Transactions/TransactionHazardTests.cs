@@ -203,17 +203,14 @@ public sealed class TransactionHazardTests
     });
 
     [Fact]
-    public void HazardT20_an_older_program_does_not_lead_over_locks() => TransactionBed.Run(async bed =>
+    public void Hazard18_every_entry_stops_programs_that_are_too_old() => TransactionBed.Run(async bed =>
     {
-        await bed.WriteAsync("y+1", "alone");
-        Assert.Equal(1, bed.BedOf("y").State.Meta.NeededReader);
         await bed.WriteAsync("x+1 y+1");
         Assert.Equal(
-            [2],
+            [15],
             bed.BedOf("y").Log.Entries.Where(static entry => !entry.Payload.IsEmpty)
-                .Select(static entry => (int)new EntryReader(entry.Payload.Span).MinimumReader)
-                .Where(static reader => reader > 1).Distinct());
-        Assert.Equal(2, bed.BedOf("y").State.Meta.NeededReader);
+                .Select(static entry => (int)new EntryReader(entry.Payload.Span).MinimumReader).Distinct());
+        Assert.Equal(15, bed.BedOf("y").State.Meta.NeededReader);
     });
 
     [Fact]

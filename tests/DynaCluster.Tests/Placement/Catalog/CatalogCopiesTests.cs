@@ -48,13 +48,12 @@ public sealed class CatalogCopiesTests
     }
 
     [Theory]
-    [InlineData("abde", "abcde", true, 1)]
-    [InlineData("abcde", "abde", true, 0)]
-    [InlineData("abcde", "bcd", true, 3)]
-    [InlineData("", "a", true, 1)]
-    [InlineData("a", "", true, 0)]
-    [InlineData("abde", "abcde", false, 5)]
-    public void Unchanged_streams_are_sent_again_only_to_older_nodes(string before, string after, bool keeps, int sent)
+    [InlineData("abde", "abcde", 1)]
+    [InlineData("abcde", "abde", 0)]
+    [InlineData("abcde", "bcd", 3)]
+    [InlineData("", "a", 1)]
+    [InlineData("a", "", 0)]
+    public void Unchanged_streams_are_not_sent_again(string before, string after, int sent)
     {
         Dictionary<char, StreamDefinition> streams = "abcde".ToDictionary(
             static name => name, static name => new StreamDefinition { TableName = $"{name}" });
@@ -66,7 +65,7 @@ public sealed class CatalogCopiesTests
             return CatalogCopies.Apply(copy, CatalogSnapshot.Empty);
         }
 
-        CatalogCopy next = CatalogCopies.Of(Having(after), Having(before), keeps);
+        CatalogCopy next = CatalogCopies.Of(Having(after), Having(before));
         Assert.Equal(sent, next.Streams.Count);
         Assert.Equal(Having(after).Streams, CatalogCopies.Apply(next, Having(before)).Streams);
     }

@@ -32,20 +32,17 @@ internal sealed class ElasticBed
 
     public ClusterLoad Load => new(Catalog.Snapshot, Statuses());
 
-    /// <summary>The nodes stay below the level that excludes all older ones, unless the groups need more.</summary>
     public void Grow(int nodes)
     {
-        bool hasMany = Catalog.Snapshot.Cluster.Groups.Count > 128;
         for (int number = 1; number <= nodes; number++)
         {
-            Assert.Null(Register((byte)number, hasMany ? FeatureLevels.ManyGroups : FeatureLevels.RunRecords - 1));
+            Assert.Null(Register((byte)number));
         }
     }
 
-    public ApiError? Register(byte number, uint level)
+    public ApiError? Register(byte number)
     {
         NodeDefinition node = CatalogBed.Node(number, "abc".Substring((number - 1) % 3, 1));
-        node.Level = level;
         return Catalog.Apply(edit => NodeRules.RegisterNode(edit, new() { Node = node }, default)).Error;
     }
 

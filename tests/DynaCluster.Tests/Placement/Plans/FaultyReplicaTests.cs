@@ -35,7 +35,7 @@ public sealed class FaultyReplicaTests
     public void HazardX08_A_new_placement_does_not_revive_a_renewed_replica()
     {
         ulong old = Renew();
-        Assert.Null(_bed.Register(4, FeatureLevels.Supported));
+        Assert.Null(_bed.Register(4));
         Assert.Null(_bed.Catalog.Remove(1).Error);
         Assert.Null(_bed.Catalog.Place(new() { Group = 1, Epoch = Group.Epoch, Nodes = { 2, 3, 4 } }).Error);
         Assert.True(Group.Replicas.Single(replica => replica.Replica == old).Leaving);

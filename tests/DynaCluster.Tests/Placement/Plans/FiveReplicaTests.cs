@@ -29,7 +29,7 @@ public sealed class FiveReplicaTests
     [Fact]
     public void A_third_node_in_a_zone_does_not_count()
     {
-        Assert.Null(_bed.Register(7, FeatureLevels.Supported));
+        Assert.Null(_bed.Register(7));
         Lose(5);
         Assert.Contains("can hold only 4", ResizePlan.FindObstacle(_bed.Load, 5), StringComparison.Ordinal);
         Resize(5);
@@ -46,7 +46,7 @@ public sealed class FiveReplicaTests
         _bed.Grow(6);
         _bed.Converge();
         Assert.All(Groups, static group => Assert.Equal((5, 1), (group.Length, group.Count(IsRemoved))));
-        Assert.Null(_bed.Register(7, FeatureLevels.Supported));
+        Assert.Null(_bed.Register(7));
         _bed.Converge();
         Assert.All(Groups, static group => Assert.Equal([1UL, 2, 5, 6, 7], IdsOf(group)));
     }
@@ -57,7 +57,7 @@ public sealed class FiveReplicaTests
         Resize(5);
         Lose(4);
         Lose(5);
-        Assert.Null(_bed.Register(7, FeatureLevels.Supported));
+        Assert.Null(_bed.Register(7));
         _bed.Converge();
         Assert.All(Groups, static group => Assert.Equal([1UL, 2, 3, 5, 6], IdsOf(group)));
     }
@@ -123,16 +123,6 @@ public sealed class FiveReplicaTests
         Assert.Contains("fewer than 5", _bed.Catalog.Remove(4, 1, 2, 3, 5).Error?.Message, StringComparison.Ordinal);
         _bed.Grow(6);
         Assert.Null(_bed.Catalog.Remove(4, 1, 2, 3, 6).Error);
-    }
-
-    [Fact]
-    public void An_older_node_and_five_replicas_exclude_each_other()
-    {
-        Assert.Null(_bed.Register(5, FeatureLevels.Repair));
-        Assert.Contains("Node 5 does not support", Begin(5).Error?.Message, StringComparison.Ordinal);
-        _bed.Grow(5);
-        Resize(5);
-        Assert.Equal(ApiErrors.NodeLacksFiveReplicas, _bed.Register(5, FeatureLevels.Repair));
     }
 
     [Fact]

@@ -1,4 +1,3 @@
-using DynaCluster.Model.Errors;
 using DynaCluster.Node.Control;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Plans;
@@ -177,7 +176,6 @@ public sealed class MovePlanTests(ITestOutputHelper output)
         bed.Grow(4);
 
         Assert.True(bed.Catalog.Snapshot.Nodes[4] is { State: NodeState.Active, Evacuation: Evacuation.Draining });
-        Assert.Equal(ApiErrors.NodeLacksElasticity, bed.Register(5, FeatureLevels.Kinesis));
     }
 
     [Fact]

@@ -1,4 +1,3 @@
-using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Plans;
 using DynaCluster.Protocol;
@@ -64,27 +63,6 @@ public sealed class SplitPlanTests
         Assert.Empty(view.UnrecordedSplits);
     }
 
-    [Fact]
-    public void HazardE47_An_older_node_is_rejected_once_a_split_was_issued()
-    {
-        _bed.Issue(1);
-        Assert.Equal(ApiErrors.NodeLacksElasticity, _bed.Register(4, FeatureLevels.Kinesis));
-    }
-
-    [Fact]
-    public void An_older_node_is_rejected_once_every_node_keeps_a_run_record()
-    {
-        Assert.All<byte>([1, 2, 3], node => Assert.Null(_bed.Register(node, FeatureLevels.RunRecords)));
-        Assert.Contains("detects clones", _bed.Register(4, FeatureLevels.Replicas)?.Message);
-    }
-
-    [Fact]
-    public void An_older_node_prevents_splits()
-    {
-        Assert.Null(_bed.Register(4, FeatureLevels.Kinesis));
-        Assert.NotNull(_bed.Change(new() { IssueSplit = new() { Parent = 1 } }).Error);
-    }
-
     [Theory]
     [InlineData(SplitMode.On, SplitCause.Heat, 127, false)]
     [InlineData(SplitMode.On, SplitCause.Heat, 128, true)]
@@ -100,34 +78,16 @@ public sealed class SplitPlanTests
     }
 
     [Theory]
-    [InlineData(128, 2, false)]
-    [InlineData(128, 3, true)]
-    [InlineData(511, 3, true)]
-    [InlineData(512, 3, false)]
-    public void Splits_beyond_128_groups_wait_for_every_node_and_end_at_512(int groups, int upgraded, bool splits)
+    [InlineData(511, true)]
+    [InlineData(512, false)]
+    public void Splits_end_at_512_groups(int groups, bool splits)
     {
         ElasticBed bed = new(3, groups) { LoadOf = _ => new() { ItemBytes = 32 * ElasticBed.Gibibyte } };
-        Assert.All(
-            Enumerable.Range(1, upgraded), node => Assert.Null(bed.Register((byte)node, FeatureLevels.ManyGroups)));
 
         Assert.Equal(splits, new SplitPlan(new(), bed.Time).Next(bed.Load) is not null);
         Assert.Equal(splits, bed.Change(new() { IssueSplit = new() { Parent = 1 } }).Error is null);
         ClusterTask task = new() { Kind = ClusterTaskKind.Split, Group = 1 };
         Assert.Equal(splits, bed.Change(new() { Begin = task }).Error is null);
-    }
-
-    [Fact]
-    public void An_older_node_is_rejected_from_the_start_of_the_split_that_creates_the_129th_group()
-    {
-        ElasticBed bed = new(3, 128);
-        Assert.All(new byte[] { 1, 2, 3 }, node => Assert.Null(bed.Register(node, FeatureLevels.ManyGroups)));
-        Assert.Null(bed.Register(1, FeatureLevels.ManyGroups - 1));
-        Assert.Null(bed.Register(1, FeatureLevels.ManyGroups));
-
-        Assert.Null(bed.Change(new() { Begin = new() { Kind = ClusterTaskKind.Split, Group = 1 } }).Error);
-        Assert.Equal(ApiErrors.NodeLacksManyGroups, bed.Register(1, FeatureLevels.ManyGroups - 1));
-        bed.Record(bed.Issue(1));
-        Assert.Equal(ApiErrors.NodeLacksManyGroups, bed.Register(1, FeatureLevels.ManyGroups - 1));
     }
 
     [Theory]

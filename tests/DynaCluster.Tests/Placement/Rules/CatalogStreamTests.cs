@@ -3,7 +3,6 @@ using DynaCluster.Node.Groups;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
-using DynaCluster.Simulation.Workloads;
 
 namespace DynaCluster.Tests.Placement.Rules;
 
@@ -89,18 +88,18 @@ public sealed class CatalogStreamTests
     }
 
     [Fact]
-    public void The_retention_tag_and_timed_ids_wait_for_every_node_and_then_keep_older_nodes_out()
+    public void The_stream_of_an_old_catalog_gets_timed_ids()
     {
-        Assert.Null(Register(FeatureLevels.Streams - 1));
-        Assert.False(Create(StreamView.NewImage).Stream.HasTimedShards);
+        TableDefinition table = Create(StreamView.NewImage);
+        table.Stream.HasTimedShards = false;
+        Apply(edit =>
+        {
+            edit.Store(table);
+            return table;
+        });
         Activate();
-        Assert.Equal(ApiErrors.NodesKeepStreamsForADay, SetRetention("48").Error);
-        Assert.False(UpdateSettings().Stream.HasTimedShards);
-
-        Assert.Null(Register(FeatureLevels.Streams));
 
         Assert.True(UpdateSettings().Stream.HasTimedShards);
-        Assert.Equal(ApiErrors.NodeLacksStreamsLevel, Register(FeatureLevels.Streams - 1));
     }
 
     [Fact]
@@ -272,11 +271,6 @@ public sealed class CatalogStreamTests
         TableRules.UpdateStreamSettings(edit, "tab", _now);
         return edit.FindTable("tab")!; // made by the test
     }).Value;
-
-    private ApiError? Register(uint level) => Apply(edit =>
-        NodeRules.RegisterNode(edit, BackupClient.Registration(1, level).RegisterNode, _now).Error is { } error
-            ? error
-            : new Outcome<TableDefinition>()).Error;
 
     private void Sweep() => Apply(edit =>
     {

@@ -15,7 +15,7 @@ public sealed class KinesisRulesTests
 
     public KinesisRulesTests()
     {
-        Register(1, FeatureLevels.Kinesis, hasEndpoint: true);
+        Register(1, hasEndpoint: true);
         _catalog.Apply(static edit
             => TableRules.CreateTable(edit, RowTable.Create("rows").CreateTable, default, new Random(1)));
         Step(TableRules.Activate);
@@ -34,17 +34,9 @@ public sealed class KinesisRulesTests
     [Fact]
     public void Enabling_fails_while_a_storage_node_has_no_endpoint()
     {
-        Register(2, FeatureLevels.Kinesis, hasEndpoint: false);
+        Register(2, hasEndpoint: false);
         Change(KinesisStatus.Enabling, "a");
         Assert.StartsWith("Node 2 has no Kinesis endpoint", Check(null).Kinesis[0].Problem);
-    }
-
-    [Fact]
-    public void An_older_node_is_rejected_once_a_destination_has_been_used()
-    {
-        Change(KinesisStatus.Enabling, "a");
-        Check(null);
-        Assert.Same(ApiErrors.NodeLacksKinesis, Register(2, FeatureLevels.Dax, hasEndpoint: false));
     }
 
     [Fact]
@@ -70,10 +62,10 @@ public sealed class KinesisRulesTests
     public void A_simulated_node_delivers_every_change_under_faults()
         => Assert.Empty(SimulationRun.Run(1, NodeForms.Real with { HasKinesis = true }, operations: 30).Findings);
 
-    private ApiError? Register(byte number, uint level, bool hasEndpoint)
+    private ApiError? Register(byte number, bool hasEndpoint)
     {
         NodeDefinition node = CatalogBed.Node(number, "a");
-        (node.Level, node.Kinesis) = (level, hasEndpoint);
+        node.Kinesis = hasEndpoint;
         return _catalog.Apply(edit => NodeRules.RegisterNode(edit, new() { Node = node }, default)).Error;
     }
 

@@ -105,17 +105,12 @@ public sealed class StrongRulesTests
     }
 
     [Fact]
-    public void HazardG07_an_older_region_prevents_a_conversion_and_an_older_node_cannot_join_afterwards()
+    public void HazardG07_a_region_that_holds_a_lower_level_prevents_a_conversion()
     {
-        Assert.Null(Us.Add(new(RegionCatalog.Definition("eu")) { Level = FeatureLevels.Strong - 1 }).Error);
+        Assert.Null(Us.Add(new(RegionCatalog.Definition("eu")) { Level = 1 }).Error);
         Assert.Equal(
-            ApiErrors.RegionKnowsNoStrongTables("eu"), Us.Update(Change(ReplicaAction.Create, "eu", "ap")).Error);
-
-        Assert.Null(Us.Add(RegionCatalog.Definition("eu")).Error);
-        Convert();
-        NodeDefinition old = CatalogBed.Node(2, "a");
-        old.Level = FeatureLevels.Strong - 1;
-        Assert.Equal(ApiErrors.NodeLacksStrongTables, Eu.Register(old).Error);
+            ApiErrors.FeatureLevelMissing(FeatureLevels.Lowest, "region eu"),
+            Us.Update(Change(ReplicaAction.Create, "eu", "ap")).Error);
     }
 
     [Fact]

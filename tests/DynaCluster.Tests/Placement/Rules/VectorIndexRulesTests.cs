@@ -16,30 +16,16 @@ public sealed class VectorIndexRulesTests
     private RegionCatalog Eu => _regions[1];
 
     [Fact]
-    public void HazardV05_An_older_node_prevents_a_vector_index_and_cannot_join_after_one()
+    public void HazardV05_A_region_that_holds_a_lower_level_gets_no_vector_index()
     {
-        NodeDefinition old = CatalogBed.Node(2, "a");
-        old.Level = FeatureLevels.Vector - 1;
-        RegionCatalog mixed = RegionCatalog.Make("us")[0]; // a global table's stream would keep the node out
-        Assert.Null(mixed.Register(old).Error);
-        Assert.Equal(ApiErrors.NodesKnowNoVectorIndexes, Add(mixed, 3));
-
-        Assert.Null(Add(Eu, 3));
-        Assert.Equal(ApiErrors.NodeLacksVectorIndexes, Eu.Register(old).Error);
-    }
-
-    [Fact]
-    public void HazardV05_An_older_region_gets_no_vector_index()
-    {
-        static RegionDefinition Old(string name)
-            => new(RegionCatalog.Definition(name)) { Level = FeatureLevels.Vector - 1 };
+        static RegionDefinition Old(string name) => new(RegionCatalog.Definition(name)) { Level = 1 };
         Assert.Null(Us.Add(Old("eu")).Error);
-        Assert.Equal(ApiErrors.RegionKnowsNoVectorIndexes("eu"), Add(Us, 3));
+        Assert.Equal(ApiErrors.FeatureLevelMissing(FeatureLevels.Lowest, "region eu"), Add(Us, 3));
 
         Assert.Null(Add(Eu, 3));
         Eu.Settle();
         Assert.Null(Eu.Add(Old("ap")).Error);
-        Assert.Equal(ApiErrors.RegionKnowsNoVectorIndexes("ap"), Eu.AddReplica("ap").Error);
+        Assert.Equal(ApiErrors.FeatureLevelMissing(FeatureLevels.Lowest, "region ap"), Eu.AddReplica("ap").Error);
     }
 
     [Fact]

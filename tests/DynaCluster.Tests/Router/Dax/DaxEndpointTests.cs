@@ -189,18 +189,6 @@ public sealed class DaxEndpointTests
     }
 
     [Fact]
-    public async Task Every_node_needs_the_level()
-    {
-        using GateBed gate = new(AuthMode.Off);
-        await CreateTableAsync(gate.Router);
-        DaxBed bed = new(gate.Router, gate.Gate);
-        Assert.Null(gate.Register(1, FeatureLevels.Dax - 1));
-        Assert.Contains("newer version on every node", ErrorOf(await bed.SendAsync(s_get)));
-        Assert.Null(gate.Register(1, FeatureLevels.Dax));
-        Assert.Equal("", ErrorOf(await bed.SendAsync(s_get)));
-    }
-
-    [Fact]
     public async Task A_signature_counts_for_five_minutes_on_a_confidential_connection()
     {
         using GateBed gate = new();

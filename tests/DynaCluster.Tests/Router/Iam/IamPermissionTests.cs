@@ -79,12 +79,11 @@ public sealed class IamPermissionTests : IDisposable
     [InlineData("iam:CreateOpenIDConnectProvider", "iam:Unknown")]
     [InlineData("sts:AssumeRoleWithWebIdentity", "unregistered.example:email")]
     [InlineData("sts:AssumeRoleWithWebIdentity", "aws:SourceOrgID")]
-    public void HazardI11_A_stored_statement_keeps_its_keys_and_its_level(string action, string key)
+    public void HazardI11_A_stored_statement_keeps_its_keys(string action, string key)
     {
         string condition = $$""" "StringEquals":{"{{key}}":"a"} """;
         string policy = Document(s_everything, Statement("Deny", action, "*", condition));
         Assert.Equal(Verdict.Allow, Decide(policy, new ListedValues()));
-        Assert.Equal(0u, PolicyDocument.Parse(policy, PolicyKind.Identity).Level);
     }
 
     [Fact]

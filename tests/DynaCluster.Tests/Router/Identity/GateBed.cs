@@ -10,7 +10,6 @@ using DynaCluster.Protocol;
 using DynaCluster.Protocol.Security;
 using DynaCluster.Router.Http;
 using DynaCluster.Router.Identity;
-using DynaCluster.Tests.Placement.Catalog;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -70,9 +69,6 @@ internal sealed class GateBed : IDisposable
 
     public ApiError? Change(IdentityChange change)
         => Apply(edit => new AccessRules(edit, Time.GetUtcNow(), _random).Apply(change));
-
-    public ApiError? Register(byte node, uint level) => Apply(edit => NodeRules.RegisterNode(
-        edit, new() { Node = new NodeDefinition(CatalogBed.Node(node, "a")) { Level = level } }, default).Error);
 
     public ApiError? Apply(Func<CatalogEdit, ApiError?> rule) => Router.Partitions.Apply(rule);
 

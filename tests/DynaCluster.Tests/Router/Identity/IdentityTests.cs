@@ -17,18 +17,6 @@ public sealed class IdentityTests : IDisposable
     public void Dispose() => _bed.Dispose();
 
     [Fact]
-    public void HazardS02_Credentials_are_required_only_of_nodes_that_check_them_and_then_no_other_joins()
-    {
-        IdentityChange require = new() { RequireCredentials = true };
-        Assert.Null(_bed.Register(1, level: 2));
-        Assert.Equal(ApiErrors.NodesCheckNoCredentials([1]), _bed.Change(require));
-        Assert.Null(_bed.Register(1, level: 3) ?? _bed.Change(require));
-        Assert.Equal(AuthMode.On, _bed.Gate.Mode);
-        Assert.Equal(ApiErrors.NodeChecksNoCredentials, _bed.Register(1, level: 2));
-        Assert.Equal(ApiErrors.NodeChecksNoCredentials, _bed.Register(2, level: 0));
-    }
-
-    [Fact]
     public void HazardS08_A_user_made_anew_has_nothing_of_the_one_before()
     {
         AccessCredentials key = _bed.Add("anna", ManagedPolicies.Administrator);

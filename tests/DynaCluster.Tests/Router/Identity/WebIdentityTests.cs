@@ -178,17 +178,6 @@ public sealed class WebIdentityTests : IDisposable
     }
 
     [Theory]
-    [InlineData("repo:acme\\u0040101/*", false)]
-    [InlineData("repo:acme\\u0040*", true)] // an @, which Trust would replace
-    public void A_pattern_that_earlier_versions_cannot_compile_needs_their_upgrade(string pattern, bool isNewer)
-    {
-        uint level = isNewer ? FeatureLevels.Claims : FeatureLevels.Iam;
-        using TestIssuer github = new(WebClaims.GitHub);
-        string trust = github.Trust($"`StringLike`:{{`@sub`:`{pattern}`}}");
-        Assert.Equal(level, PolicyDocument.Parse(trust, PolicyKind.Trust).Level);
-    }
-
-    [Theory]
     [InlineData("`StringEquals`:{`@aud`:`dynacluster`}", 1)]
     [InlineData("`StringLike`:{`@sub`:`system:serviceaccount:shop:*`}", 0)]
     public void HazardI5_An_Allow_for_every_subject_of_another_issuer_gets_a_warning(string condition, int count)

@@ -52,9 +52,9 @@ public sealed class BackupOperationTests
     public async Task A_request_waits_for_a_node_that_has_not_found_its_archive_yet()
     {
         RecoveryBed bed = await RecoveryBed.CreateAsync();
-        bed.SetNode(FeatureLevels.Recovery, archiveId: 0);
+        bed.SetNode(archiveId: 0);
         Task<DoorAnswer> call = bed.Host.CallAsync("CreateBackup", RecoveryBed.Backup);
-        bed.SetNode(FeatureLevels.Recovery, archiveId: 7);
+        bed.SetNode(archiveId: 7);
         Assert.Equal(200, (await bed.OutwaitAsync(call)).Status);
     }
 
@@ -64,33 +64,17 @@ public sealed class BackupOperationTests
     public async Task Without_an_archive_the_error_names_the_option(string operation, string json)
     {
         RecoveryBed bed = await RecoveryBed.CreateAsync();
-        bed.SetNode(FeatureLevels.Recovery, archiveId: 0);
+        bed.SetNode(archiveId: 0);
         DoorAnswer answer = await WaitAsync(bed, operation, json);
         Assert.Equal(Unavailable, answer.Error);
         Assert.Contains("--archive", answer.Message);
     }
 
     [Fact]
-    public async Task HazardR14_An_older_node_gets_neither_a_job_request_nor_a_new_setting()
+    public async Task A_setting_without_an_archive_may_be_repeated_and_is_reported_as_disabled()
     {
         RecoveryBed bed = await RecoveryBed.CreateAsync();
-        bed.SetNode(FeatureLevels.Recovery - 1, archiveId: 7);
-        long revision = bed.Partitions.View.Current.Revision;
-        bed.Partitions.OnJob = static (_, _) => throw new InvalidOperationException("a job request was sent");
-        Assert.Equal("""{"BackupSummaries":[]}""", (await bed.Host.CallAsync("ListBackups", "{}")).Text);
-        Assert.Equal("""{"ExportSummaries":[]}""", (await bed.Host.CallAsync("ListExports", "{}")).Text);
-        Assert.Equal(Unavailable, (await WaitAsync(bed, "CreateBackup", RecoveryBed.Backup)).Error);
-        Assert.Equal(Unavailable, (await WaitAsync(bed, "UpdateContinuousBackups", RecoveryBed.Enable)).Error);
-        Assert.Equal(revision, bed.Partitions.View.Current.Revision);
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_setting_without_an_archive_may_be_repeated_and_is_reported_as_disabled(bool hasLevel)
-    {
-        RecoveryBed bed = await RecoveryBed.CreateAsync();
-        bed.SetNode(hasLevel ? FeatureLevels.Recovery : FeatureLevels.Recovery - 1, archiveId: 0);
+        bed.SetNode(archiveId: 0);
         bed.Partitions.Edit(
             static edit => edit.Store(new TableDefinition(edit.FindTable("tab")) { RecoveryPeriodDays = 35 }));
         Assert.Contains(

@@ -26,7 +26,7 @@ internal sealed class RecoveryBed
     public static async Task<RecoveryBed> CreateAsync(RouterHost? host = null)
     {
         RecoveryBed bed = new(host ?? new RouterHost());
-        bed.SetNode(FeatureLevels.Recovery, archiveId: 7);
+        bed.SetNode(archiveId: 7);
         await bed.CallAsync("CreateTable", $$"""
             {"TableName":"tab","BillingMode":"PAY_PER_REQUEST","KeySchema":[{"AttributeName":"k","KeyType":"HASH"}],
              "AttributeDefinitions":[
@@ -36,9 +36,9 @@ internal sealed class RecoveryBed
         return bed;
     }
 
-    public void SetNode(uint level, ulong archiveId) => Partitions.Edit(edit =>
+    public void SetNode(ulong archiveId) => Partitions.Edit(edit =>
     {
-        edit.Store([new NodeDefinition { Id = 1, Storage = true, State = NodeState.Active, Level = level }]);
+        edit.Store([new NodeDefinition { Id = 1, Storage = true, State = NodeState.Active }]);
         edit.Store(new RecoveryState
         {
             Reports = { new ArchiveReport { Node = 1, ArchiveId = archiveId, Problem = "it has none" } },

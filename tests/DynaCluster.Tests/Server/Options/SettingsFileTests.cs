@@ -92,7 +92,6 @@ public sealed class SettingsFileTests : IDisposable
     [Theory]
     [InlineData("""{ "prot": 1 }""", "Did you mean \"port\"?")]
     [InlineData("""{ "transfer-rate": "1KiB" }""", "must be at least 1MiB")]
-    [InlineData("""{ "groups": 129, "hold-level": true }""", "--groups above 128 needs a feature level")]
     [InlineData("""{ "port": 1, "Port": 2 }""", "is a duplicate")]
     [InlineData("""{ "port": [1, 2] }""", "takes one value but has 2")]
     [InlineData("{ \"zone\": \"a\",\n \"port\": many }", "(it is 'many', from my.json, line 2)")]

@@ -1,6 +1,5 @@
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Entries;
-using DynaCluster.Storage.Records;
 
 namespace DynaCluster.Tests.Storage.Entries;
 
@@ -18,7 +17,7 @@ public sealed class EntryTests
         writer.Delete(ColumnFamily.LocalIndex, [0xA2]);
         writer.DeleteRange(ColumnFamily.Meta, [0xA3], [0xA4]);
         Assert.Equal(
-            "02010100" + "11000000" + "0500000000000000" + "0600000000000000" + "0201000000000000" + "0403000000000000"
+            "02010F00" + "11000000" + "0500000000000000" + "0600000000000000" + "0201000000000000" + "0403000000000000"
             + "010101A102B1B2" + "020201A2" + "030301A301A4" + "0900000002000000",
             Convert.ToHexString(writer.Finish(s_header)));
     }
@@ -82,7 +81,7 @@ public sealed class EntryTests
 
     /// <summary>Entries of a new kind may need more; these are read by every replica of a rolling upgrade.</summary>
     [Fact]
-    public void Hazard18_what_the_first_reader_knows_is_written_for_the_first_reader()
+    public void Hazard18_every_kind_of_entry_names_the_reader_of_the_oldest_supported_version()
     {
         using EntryWriter writer = new();
         List<byte> readers = [];
@@ -98,7 +97,7 @@ public sealed class EntryTests
             readers.Add(writer.Finish(s_header)[2]);
         }
 
-        Assert.Equal([1, 1, 1, 1], readers);
+        Assert.Equal([15, 15, 15, 15], readers);
     }
 
     [Fact]
@@ -117,10 +116,6 @@ public sealed class EntryTests
         Assert.Contains("Start the newer version",
             Assert.Throws<UnreadableEntryException>(() => new EntryReader(entry)).Message);
     }
-
-    [Fact]
-    public void HazardS02_Storage_recognizes_the_catalog_records_that_need_a_newer_reader()
-        => Assert.Equal(RecordKinds.AccessRecordMark, (byte)DynaCluster.Placement.Catalog.CatalogRecord.Access);
 
     [Fact]
     public void Hazard18_a_newer_format_that_this_reader_may_read_is_read()
