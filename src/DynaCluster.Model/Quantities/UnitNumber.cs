@@ -7,7 +7,7 @@ namespace DynaCluster.Model.Quantities;
 internal static partial class UnitNumber
 {
     [GeneratedRegex(@"^(?<number>[0-9]*\.?[0-9]+([eE][+-]?[0-9]+)?|[0-9]+\.)\s*(?<unit>[A-Za-z]*)$")]
-    private static partial Regex Form();
+    private static partial Regex Form { get; }
 
     /// <param name="units">What one of each is; "" is a number without a unit.</param>
     /// <param name="value">Whole: what is smaller than one is cut off.</param>
@@ -15,7 +15,7 @@ internal static partial class UnitNumber
     public static bool TryParse(string text, IReadOnlyDictionary<string, long> units, out long value)
     {
         value = 0;
-        Match match = Form().Match(text.Trim());
+        Match match = Form.Match(text.Trim());
         if (!match.Success || !units.TryGetValue(match.Groups["unit"].Value, out long unit)
             || !decimal.TryParse(
                 match.Groups["number"].ValueSpan, NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent,

@@ -79,10 +79,10 @@ public static class GrpcChannels
 
         if (settings.Tls is not null || settings.ConnectsOnce)
         {
-            int connections = 0;
+            bool hasConnected = false;
             transport.ConnectCallback = (context, token) =>
             {
-                if (settings.ConnectsOnce && Interlocked.Increment(ref connections) > 1)
+                if (settings.ConnectsOnce && Interlocked.Exchange(ref hasConnected, true))
                 {
                     throw new IOException("the server closed the connection before it responded");
                 }
