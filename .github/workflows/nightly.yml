@@ -10,7 +10,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@fbc6f3992d24b796d5a048ff273f7fcc4a7b6c09 # v5.1.0
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           fetch-depth: 0 # the upgrade tests build earlier commits
           persist-credentials: false
@@ -21,7 +21,7 @@ jobs:
           sudo tar --format=posix --zstd -cPf "$RUNNER_TEMP/build.tar.zst" --exclude='release-build/bin'
           --exclude='release-build/obj' "$GITHUB_WORKSPACE"
           "$(sudo env "PATH=$PATH" dotnet nuget locals global-packages --list | sed -n 's/^global-packages: //p')"
-      - uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
+      - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         with:
           name: build
           path: ${{ runner.temp }}/build.tar.zst
@@ -36,7 +36,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     steps:
-      - uses: actions/download-artifact@37930b1c2abaa49bbe596cd826c3c89aef350131 # v7.0.0
+      - uses: actions/download-artifact@9000827ccba6bdab643e8b6fd33ac0654aef8333 # v8.0.2
         with:
           name: build
           path: ${{ runner.temp }}
@@ -44,7 +44,7 @@ jobs:
       - uses: ./.github/actions/setup
       - run: sudo env "PATH=$PATH" .ci/install all
       - run: sudo env "PATH=$PATH" ./dev nightly --part ${{ matrix.part }}
-      - uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
+      - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         if: failure()
         with:
           name: nightly-logs-${{ matrix.part }}
