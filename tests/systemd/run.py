@@ -1,6 +1,6 @@
 """run.py PROGRAMS FORMER IMAGE SCENARIO: follows docs/how-to/production.md on hosts with systemd, under load.
 
-PROGRAMS has the native programs, FORMER is the server from before the package, and IMAGE is a Debian root.
+PROGRAMS has the native programs, FORMER is the server to upgrade from, and IMAGE is a Debian root.
 It must run as root in new network and mount namespaces.
 """
 
@@ -19,7 +19,7 @@ from operator_shell import enter, eventually, shell
 REPOSITORY = Path(__file__).resolve().parents[2]
 NODES, BALANCER = ["db1", "db2", "db3"], "db.example.com"
 CONNECTION = "--endpoint db1:8001,db2:8001,db3:8001 --ca prod/ca.crt"
-BEFORE_THE_PACKAGE = "495dab0d"
+FORMER = "fe19441a"
 
 # These findings are about the test's one machine, and about the Prometheus that it does not run.
 OF_THE_MACHINE = {
@@ -62,6 +62,10 @@ def make_package(version):
 
 def process_of(host):
     return hosts.run(host, "systemctl show --value --property MainPID dynacluster")
+
+
+def program_of(host):
+    return hosts.run(host, f"readlink /proc/{process_of(host)}/exe")
 
 
 class Load:
@@ -114,9 +118,7 @@ def check_unit(host):
     assert float(re.search(r": (\d+\.\d)", rating)[1]) <= 2.0
     assert not re.search(r"(?m)^Exec\w+=[-@:]*[+!]", hosts.run(host, "systemctl cat dynacluster"))
     assert hosts.run(host, "cd /; runuser -u dynacluster -- find /etc/dynacluster -writable -o -user dynacluster") == ""
-    assert hosts.run(host, "readlink -f /proc/$(systemctl show --value --property MainPID dynacluster)/exe").startswith(
-        "/usr/lib/dynacluster/"
-    )
+    assert program_of(host) == "/usr/lib/dynacluster/dynacluster"
     hosts.run(host, "dyna --version")
 
 
@@ -206,51 +208,38 @@ def life_cycle():
 
 
 def move():
-    """From an earlier version's scripts, with directories that the unit protects, and HAProxy under Debian's unit."""
+    """From the former version's archive, with directories that the unit protects, and HAProxy under Debian's unit."""
     shell(
         f"dyna cluster init prod --hosts db1,db2,db3 --zones a,b,c --archive {hosts.share} --load-balancer {BALANCER} "
         "--node-data /home/data"
     )
 
-    def write_old(path, **values):
-        text = subprocess.check_output(
-            [
-                "git",
-                "-C",
-                REPOSITORY,
-                "show",
-                f"{BEFORE_THE_PACKAGE}:src/DynaCluster.Cli/Setup/Templates/{Path(path).name}",
-            ],
-            text=True,
-        )
+    def write_former(path, **values):
+        template = f"{FORMER}:src/DynaCluster.Cli/Setup/Templates/{Path(path).name}"
+        text = subprocess.check_output(["git", "-C", REPOSITORY, "show", template], text=True)
         Path(path).write_text(re.sub("@([A-Z_]+)@", lambda name: values[name[1]], text))
 
-    def install_haproxy():
-        shell(f"scp -r prod/haproxy {BALANCER}:")
-        hosts.run(BALANCER, "cp haproxy/ca.crt haproxy/haproxy.cfg /etc/haproxy && systemctl reload haproxy")
-
-    shell(f"rm prod/nodes/*/node.conf; chown 8420 {hosts.folder}/share; mkdir dynacluster")
-    shell("sed -i /incremental-backups/d prod/nodes/db1/dynacluster.json")  # that version has no such setting
-    shell(f"cp {former} {former.parent}/*.so dynacluster")
-    write_old(
-        "prod/haproxy/haproxy.cfg", BIND=":8000", SERVERS="\n".join(f"    server {host} {host}:8000" for host in NODES)
-    )
+    archived = "/opt/dynacluster/dynacluster"
+    shell(f"mkdir dynacluster; cp {former} {former.parent}/*.so {programs}/dyna dynacluster")
     for host in NODES:
         for name in ("install.sh", "dynacluster.service"):
-            write_old(
+            write_former(
                 f"prod/nodes/{host}/{name}",
                 HOST=host,
                 DATA="/home/data",
-                BINARY="/opt/dynacluster/dynacluster",
-                ARCHIVE_DIRECTORY=hosts.share,
+                BINARY=archived,
+                BINARY_DEFAULT=archived,
+                SHARED=hosts.share,
             )
         shell(f"scp -r prod/nodes/{host} dynacluster {host}:")
         hosts.run(
-            host, f"mv dynacluster /opt && sh {host}/install.sh{' --new-cluster' * (host == 'db1')} && rm -r {host}"
+            host, f"mv dynacluster /opt && sh {host}/install.sh --remove-copy{' --new-cluster' * (host == 'db1')}"
         )
-    install_haproxy()
+    shell(f"scp -r prod/haproxy {BALANCER}:")
+    hosts.run(BALANCER, "cp haproxy/ca.crt haproxy/haproxy.cfg /etc/haproxy && systemctl reload haproxy")
     wait_until_whole()
     load = Load()
+    assert "haproxy" in hosts.run(BALANCER, "ps -o user= -p $(pgrep -nx haproxy)")
     Path("deny.json").write_text(
         json.dumps(
             {
@@ -268,45 +257,29 @@ def move():
     )
     dyna("users create app --inline deny=deny.json")
 
-    def have_old_unit():
-        report = json.loads(dyna("doctor --json", check=False)[1])
-        return sorted(
-            report["hosts"][str(node)]
-            for one in report["findings"] + report["advice"]
-            if one["check"] == "old-unit"
-            for node in one["nodes"]
-        )
-
-    assert have_old_unit() == NODES
-    shell(f"cp {programs}/{{dyna,dynacluster,*.so}} dynacluster; scp -r dynacluster db3:")
-    hosts.run("db3", "mv dynacluster/* /opt/dynacluster && systemctl restart dynacluster")
-    wait_until_whole()
-    assert have_old_unit() == NODES
-
     update, steps = blocks("Move to the package")
     shell(update)
-    shell("scp -r prod/nodes/db3 db3:")  # first without the package
-    hosts.run("db3", "sh db3/install.sh --remove-copy && systemctl restart dynacluster && dyna --version")
+
+    # One host first takes the current archive and script, without the package.
+    shell(f"cp {programs}/{{dynacluster,*.so}} dynacluster; scp -r dynacluster prod/nodes/db3 db3:")
+    hosts.run("db3", "mv dynacluster/* /opt/dynacluster && sh db3/install.sh --remove-copy")
+    hosts.run("db3", "systemctl restart dynacluster && dyna --version")
     wait_until_whole()
-    assert have_old_unit() == ["db1", "db2"]
     for host in NODES:
+        assert program_of(host) == archived
         *preparation, restart = steps.replace("db1", host).splitlines()
         before = process_of(host)
         shell("\n".join(preparation))
         assert process_of(host) == before
         shell(restart)
         hosts.run(host, "rm -r /opt/dynacluster && systemctl is-enabled dynacluster")
+        hosts.run(host, "test ! -e /etc/systemd/system/dynacluster.service && test ! -L /usr/local/bin/dyna")
         wait_until_whole()
         check_unit(host)
         load.check(f"move of {host}")
     eventually(
         "the doctor names HAProxy", lambda: f"A load balancer at {ADDRESSES[BALANCER]}" in dyna("doctor", False)[1]
     )
-    install_haproxy()
-    eventually(
-        "HAProxy has started a worker", lambda: "haproxy" in hosts.run(BALANCER, "ps -o user= -p $(pgrep -nx haproxy)")
-    )
-    load.check("new haproxy.cfg")
     backup = load.client.create_backup(TableName="orders", BackupName="after")["BackupDetails"]["BackupArn"]
     eventually(
         "the backup is in the archive",
@@ -316,7 +289,6 @@ def move():
         ),
     )
     load.finish()
-    assert not have_old_unit()
 
 
 (programs, former, image), scenario = [Path(path).resolve() for path in sys.argv[1:4]], sys.argv[4]

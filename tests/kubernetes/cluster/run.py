@@ -1,4 +1,4 @@
-"""run.py PROGRAMS FORMER PLUGINS [--former-manifests] [STEP...]: follows the Kubernetes guide on its own cluster.
+"""run.py PROGRAMS FORMER PLUGINS [STEP...]: follows the Kubernetes guide on its own cluster.
 
 PROGRAMS has the native programs, FORMER is the server to upgrade from, and PLUGINS has the CNI programs. It must run as
 root in new network and mount namespaces. The deployment and the upgrade run before any steps that are named.
@@ -16,12 +16,12 @@ from operator_shell import enter, shell
 from steps import FORMER, STEPS
 
 programs, former, plugins = (Path(path).resolve() for path in sys.argv[1:4])
-named = set(sys.argv[4:]) - {"--former-manifests"}
+named = set(sys.argv[4:])
 assert named <= {step.__name__ for step in STEPS}, f"the steps are {[step.__name__ for step in STEPS]}"
 signal.signal(signal.SIGTERM, lambda *_: sys.exit("interrupted"))
 folder = enter("kubernetes", programs, credentials="app.key")
 os.environ["KUBECACHEDIR"] = str(folder / "cache")
-test = SimpleNamespace(kubernetes=Kubernetes(folder, plugins), keeps_former_manifests="--former-manifests" in sys.argv)
+test = SimpleNamespace(kubernetes=Kubernetes(folder, plugins))
 try:
     shell("echo 127.0.0.1 localhost >hosts; mount --bind hosts /etc/hosts")
     shell(f"{HERE}/images images {programs}/dyna 0.1.0={programs}/dynacluster {FORMER}={former}")

@@ -15,7 +15,7 @@ from load import TABLE, Load
 from operator_shell import eventually, shell
 
 REPOSITORY = HERE.parents[2]
-FORMER = "495dab0d"
+FORMER = "fe19441a"
 OVERLAY = Path("deploy/kubernetes/own/kustomization.yaml")
 
 # These findings are about the one kernel that all machines share, and about the Prometheus that the test does not run.
@@ -113,7 +113,6 @@ def deploy(test):
     wait_until_whole(6)
     shell(blocks("TLS and keys")[0].splitlines()[-1])
     eventually("the archive is usable", lambda: shell(blocks("Backups")[0].splitlines()[-1], check=False)[0] == 0)
-    dyna("backup defaults --on")
     dyna(f"table create {TABLE} --key pk")
     find_service()
     test.load = Load(eval(blocks("Deploy")[-1], {"Config": Config}))
@@ -124,8 +123,7 @@ def deploy(test):
 def upgrade(test):
     volumes, begun = "kubectl -n db get pvc -o custom-columns=:metadata.name,:spec.volumeName", time.time()
     before = shell(volumes)
-    if not test.keeps_former_manifests:
-        shell(f"cp -r {REPOSITORY}/deploy/kubernetes deploy")
+    shell(f"cp -r {REPOSITORY}/deploy/kubernetes deploy")
     roll_out()
     assert shell(volumes) == before
     assert not test.load.failures(begun)
