@@ -17,16 +17,11 @@ internal sealed class NodeChecks(ClusterFacts facts)
     private static readonly string[] s_unfitFileSystems =
         ["tmpfs", "ramfs", "overlay", "nfs", "nfs4", "cifs", "smb3", "9p", "virtiofs", "ceph", "fuse"];
 
-    public IEnumerable<Finding> All() => [.. Machine(), .. Unit(), .. Disks(), .. Security(), .. Operation()];
+    public IEnumerable<Finding> All() => [.. Machine(), .. Disks(), .. Security(), .. Operation()];
 
     private static string? When(bool isSo, string problem) => isSo ? problem : null;
 
     private static bool IsOn(NodeInspection node, string option) => SettingOf(node, option) == "true";
-
-    /// <summary>A server that does not report its unit came with that script, which put the files there.</summary>
-    private static bool IsFromOldScript(NodeInspection node)
-        => node is { HasHasOldUnit: false, HasSupervisor: true, FileProblem: "" }
-            && SettingOf(node, "certs") == "/etc/dynacluster/certs";
 
     private IEnumerable<Finding> Machine() =>
     [
@@ -45,28 +40,6 @@ internal sealed class NodeChecks(ClusterFacts facts)
             "Run it under a supervisor that restarts it and gives it at least 15 s to stop.")
             .Select(static finding => finding with { IsAdvice = true }),
     ];
-
-    private IEnumerable<Finding> Unit()
-    {
-        const string Remedy = "Install the current unit and restart the node, as in \"Move to the package\" in "
-            + "docs/how-to/production.md.";
-        return
-        [
-            .. Check(
-                "old-unit",
-                static node => When(
-                    node.UnitRunsRoot || IsFromOldScript(node),
-                    "The node has the systemd unit of an earlier install.sh, with which the service's user can run "
-                    + "commands as root."),
-                Remedy),
-            .. Check(
-                "old-unit",
-                static node => When(
-                    node is { HasOldUnit: true, UnitRunsRoot: false },
-                    "The node was not started by the hardened systemd unit of this version."),
-                Remedy).Select(static finding => finding with { IsAdvice = true }),
-        ];
-    }
 
     private IEnumerable<Finding> Disks() =>
     [

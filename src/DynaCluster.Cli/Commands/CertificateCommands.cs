@@ -181,8 +181,7 @@ internal sealed class CertificateCommands(CliContext context)
             string[] places = [.. cluster.Changed.Select(static path => path.Split('/')[0]).Distinct()];
             context.WriteLine(
                 $"Updated the copies in the cluster's directory: {string.Join(", ", places)}. "
-                + (cluster.HasOldScripts ? "Run `dyna cluster update` on that directory. Then copy" : "Copy")
-                + " each of these directories to its machine, and run its install.sh if it has one.");
+                + "Copy each of these directories to its machine, and run its install.sh if it has one.");
         }
     }
 

@@ -24,10 +24,6 @@ internal sealed partial class ClusterDirectory(SetupFolder root)
 
     public IReadOnlyList<string> Changed => root.Changed;
 
-    /// <summary>Whether an earlier version has written the nodes' install.sh, which then installs no certificates.
-    /// </summary>
-    public bool HasOldScripts => NodeFolders.Any(folder => root.Find(folder + "/node.conf") is null);
-
     /// <summary>The hosts that have a directory.</summary>
     public IEnumerable<string> Hosts => NodeFolders.Select(static folder => folder["nodes/".Length..])
         .Select(static name => IPAddress.TryParse(name.Replace('_', ':'), out _) ? name.Replace('_', ':') : name);

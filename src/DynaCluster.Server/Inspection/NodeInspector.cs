@@ -136,8 +136,7 @@ internal sealed class NodeInspector(
             DataDisk = Mounts.Find(options.Data),
             ArchiveDisk = options.Backups.ArchiveDirectory is { } archive ? Mounts.Find(archive) : null,
             ExposedPaths = { secretPaths.Where(IsReadableByAll) },
-            HasOldUnit = SystemdUnit.IsOld(),
-            UnitRunsRoot = SystemdUnit.RunsRoot(),
+            HasOldUnit = false, // if it is absent, the previous version's doctor reports an unsafe systemd unit
             HasAuthorityKey = certificates.Any(
                 static folder => File.Exists(Path.Combine(folder, CertificateFiles.AuthorityKeyName))),
         };

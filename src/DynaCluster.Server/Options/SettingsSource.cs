@@ -6,7 +6,7 @@ namespace DynaCluster.Server.Options;
 public sealed class SettingsSource
 {
     /// <summary>The unit of a node sets this variable to the path of its EnvironmentFile.</summary>
-    public const string EnvironmentFileVariable = "DYNACLUSTER_ENVIRONMENT_FILE";
+    private const string EnvironmentFileVariable = "DYNACLUSTER_ENVIRONMENT_FILE";
 
     private readonly ServerCommand _command;
     private readonly ParseResult _parsed;

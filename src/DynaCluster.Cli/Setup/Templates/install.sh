@@ -98,10 +98,6 @@ update_certificates() {
 }
 
 install_unit() {
-  if [ -f "$unit" ] && ! grep -q '^Environment=DYNACLUSTER_ENVIRONMENT_FILE=' "$unit"; then
-    mv --backup=numbered "$unit" "$unit.old"
-    echo "Moved the old unit to $unit.old. If you had changed it, repeat that with 'systemctl edit dynacluster'."
-  fi
   if [ -x "$packaged" ]; then rm -f "$unit"; else install -m 0644 dynacluster.service "$unit"; fi
   install -d -m 0755 "$unit.d"
   { cat node.conf && printf 'ExecStart=\nExecStart=%s\n' "$binary"; } >"$unit.d/node.new"
