@@ -33,7 +33,7 @@ test('the last hour counts requests where they came in, under names that /metric
   const metrics = await (await fetch('http://127.0.0.1:15711/metrics')).text()
   await server.call('DeleteTable', { TableName: 'throttled' })
   for (const { metric } of (await ask('MetricHistory')).nodes[0].series) {
-    // Only a leader's node has the first two, only one with TLS the third: ./dev monitoring looks for them.
+    // Only a leader's node has the first two, only one with TLS the third: ./dev test monitoring looks for them.
     assert.ok(metrics.includes(metric) || /index|replication|certificate/.test(metric), metric)
   }
 })
