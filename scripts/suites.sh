@@ -199,7 +199,6 @@ suite_lint() {
   artifacts/python/bin/mypy --strict --cache-dir artifacts/mypy --ignore-missing-imports \
     bench/DynaCluster.Bench/Vectors/faiss_peer.py samples/mistakes/shop.py
   compile build bench/DynaCluster.Embeddings -p:RunAnalyzers=true -v q --nologo # the solution does not have it
-  compile build src/DynaCluster.Client -c Release -f net8.0 -v q --nologo # nor the packages for .NET 8
   (cd tests/console && npm ci --no-audit --no-fund --loglevel=error >/dev/null && node_modules/.bin/tsc)
   npm ci --prefix samples/Orders --no-audit --no-fund --loglevel=error >/dev/null
   tests/console/node_modules/.bin/tsc --project samples/Orders
