@@ -79,7 +79,6 @@ bench() {
       shift
       ;;
   esac
-  case $command in log | cluster | changes | regions | ttl | import | auth | trace) command+=-bench ;; esac
   if [[ $command == production && ($* == *mongodb* || ! $* =~ --parts|--help) ]]; then
     from_conda mongod mongodb=8.0.23 || return
   fi

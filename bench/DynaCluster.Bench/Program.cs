@@ -35,10 +35,10 @@ Command compare = new("compare", "Compare one node with dynalite and with a mini
 };
 compare.SetAction(async (parsed, _) => Exit(parsed,
     await new Comparison(parsed.GetValue(pairs), parsed.GetValue(seconds)).RunAsync()));
-Command authBench = new("auth-bench", "Measure the cost of signatures, TLS and policies.") { pairs, seconds };
+Command authBench = new("auth", "Measure the cost of signatures, TLS and policies.") { pairs, seconds };
 authBench.SetAction(async (parsed, _) => Exit(parsed,
     await SecurityComparison.RunAsync(parsed.GetValue(pairs), parsed.GetValue(seconds))));
-Command traceBench = new("trace-bench", "Measure the cost of tracing for GetItem, off and on.") { pairs, seconds };
+Command traceBench = new("trace", "Measure the cost of tracing for GetItem, off and on.") { pairs, seconds };
 traceBench.SetAction(async (parsed, _) => Exit(parsed,
     await TracingCost.RunAsync(parsed.GetValue(pairs), parsed.GetValue(seconds))));
 Command metering = new("metering", "Measure the cost of counting and admitting a GetItem.") { pairs, seconds };
@@ -67,7 +67,7 @@ Command overload = new("overload", "Apply five times the load that three nodes c
 overload.SetAction(async (parsed, _) => Exit(parsed, await OverloadTrial.RunAsync(parsed.GetValue(seconds))));
 
 Option<int> imported = new("--items") { Description = "Number of 1 KB items.", DefaultValueFactory = _ => 1_000_000 };
-Command importBench = new("import-bench", "Compare dyna import with filling a new region's replica.") { imported };
+Command importBench = new("import", "Compare dyna import with filling a new region's replica.") { imported };
 importBench.SetAction(async (parsed, _) => Exit(parsed, await ImportComparison.RunAsync(parsed.GetValue(imported))));
 Option<int> bulkItems = new("--items") { Description = "Number of 1 KB items.", DefaultValueFactory = _ => 200_000 };
 Command bulkPut = new("bulk-put", "Compare a bulk put with dyna import into an existing table.") { bulkItems };
@@ -116,7 +116,7 @@ Option<string[]> parts = Several(
 Option<int> idleSeconds = new("--rest") { Description = "Seconds to stay idle.", DefaultValueFactory = _ => 20 };
 Option<int> groups = new("--groups") { Description = "Number of groups.", Required = true };
 Option<int> node = new("--node") { Description = "Number of this node, from 1 to 3.", Required = true };
-Command logBench = new("log-bench", "Compare the replicated log of three processes with a three-member etcd.")
+Command logBench = new("log", "Compare the replicated log of three processes with a three-member etcd.")
 {
     pairs, seconds, parts, idleSeconds,
 };
@@ -125,7 +125,7 @@ logBench.SetAction(async (parsed, _) => Exit(parsed, await new LogComparison(
 Option<string[]> clusterParts = Several(
     "--parts", "Parts to run: put, get, forward, client, groups.",
     "put", "get", "forward", "client", "groups");
-Command clusterBench = new("cluster-bench", "Compare a three-node cluster with a three-member etcd and dynalite.")
+Command clusterBench = new("cluster", "Compare a three-node cluster with a three-member etcd and dynalite.")
 {
     pairs, seconds, clusterParts,
 };
@@ -143,14 +143,13 @@ Option<int> calm = new("--seconds")
     DefaultValueFactory = _ => 10,
 };
 Option<int> ttlGroups = new("--groups") { Description = "Number of partition groups.", DefaultValueFactory = _ => 4 };
-Command ttlBench = new(
-    "ttl-bench", "Measure how fast TTL deletes items that expire together, and the effect on requests.")
+Command ttlBench = new("ttl", "Measure how fast TTL deletes items that expire together, and the effect on requests.")
 {
     expiring, calm, ttlGroups,
 };
 ttlBench.SetAction(async (parsed, _) => Exit(parsed, await new ExpiryComparison(
     parsed.GetValue(expiring), parsed.GetValue(calm), parsed.GetValue(ttlGroups)).RunAsync()));
-Command changesBench = new("changes-bench", "Measure the cost of a stream and a GSI, the GSI's lag, and GetRecords.")
+Command changesBench = new("changes", "Measure the cost of a stream and a GSI, the GSI's lag, and GetRecords.")
 {
     pairs, seconds,
 };
@@ -209,7 +208,7 @@ Option<int> regionKeys = new("--keys")
 Option<string[]> regionParts = Several(
     "--parts", "Parts to run: put (cost and lag), grow (a new replica), return (recovery after an outage).",
     "put", "grow", "return");
-Command regionsBench = new("regions-bench", "Measure the cost, replication lag and recovery time of a second region.")
+Command regionsBench = new("regions", "Measure the cost, replication lag and recovery time of a second region.")
 {
     pairs, seconds, regionItems, regionChanges, regionKeys, regionParts,
 };
@@ -239,7 +238,7 @@ Option<string> sdk = new("--sdk")
     Required = true,
 };
 Option<string> doors = new("--endpoints") { Description = "Comma-separated endpoints.", Required = true };
-Command clientNode = new("client-node", "Internal: run one client for cluster-bench.") { sdk, doors };
+Command clientNode = new("client-node", "Internal: run one client for cluster.") { sdk, doors };
 clientNode.SetAction((parsed, _) => new ClientNode(
     parsed.GetValue(sdk)!, parsed.GetValue(doors)!.Split(',')).RunAsync()); // both are required
 Option<FileInfo> other = new Option<FileInfo>("--other")
@@ -292,7 +291,7 @@ Command growth = new("growth", "Plot throughput and p99 while three nodes become
 growth.SetAction(async (parsed, _) => Exit(parsed, await new GrowthTrial(
     1024 * parsed.GetValue(mebibytes), parsed.GetValue(paced), parsed.GetValue(around))
     .RunAsync(Artifact("growth.svg"))));
-Command logNode = new("log-node", "Internal: run one node for log-bench.") { data, node, groups, tcp };
+Command logNode = new("log-node", "Internal: run one node for log.") { data, node, groups, tcp };
 logNode.SetAction((parsed, _) => new LogNode(
     parsed.GetValue(data)!, parsed.GetValue(node), parsed.GetValue(groups), parsed.GetValue(tcp)).RunAsync());
 

@@ -52,7 +52,7 @@ public sealed class TierTests
                where file.Path.StartsWith("bench/", StringComparison.Ordinal)
                from Match match in Regex.Matches(file.Tree.ToString(), @"Command \w+ =\s+new\(\s*""([a-z-]+)"",\s+(.*)")
                where !match.Groups[2].Value.StartsWith("\"Internal:", StringComparison.Ordinal) // a child process
-               select match.Groups[1].Value.Replace("-bench", "", StringComparison.Ordinal),
+               select match.Groups[1].Value,
         ];
         Assert.Equal(
             Regex.Matches(Read("scripts/benchmarks.sh"), "(?m)^  ([a-z-]+)  +[A-Z0-9a-z]")
