@@ -1,8 +1,5 @@
 # shellcheck shell=bash
-# ./dev bench NAME. bench/DynaCluster.Bench implements the benchmarks. Every benchmark needs a short run in .ci/steps.
-
-# The build that nightly compares with. After a gain, move it to that commit, so that the gain is kept.
-pinned_build=6ecf5c5e
+# ./dev bench NAME. bench/DynaCluster.Bench implements the benchmarks. Each needs a short run in the suite benchmarks.
 
 bench_usage() {
   cat <<'END'
@@ -10,16 +7,11 @@ usage: ./dev bench NAME [options]
 
   compare   One node compared with dynalite and with a bare web server (the default). Needs wrk and node.
   cluster   Three nodes compared with a three-member etcd and dynalite. --parts groups draws a chart in artifacts.
-  production  Three nodes with signatures, TLS, encryption and PITR, compared with plain ones, another build and MongoDB.
-            Needs wrk, and mongod or micromamba. For the targets, add --other "$(./dev build former --native 940faeec)".
-  regression  Such nodes and plain ones, compared with a pinned earlier build. Needs wrk, and a native server to compare.
-  interference  The p99 of small reads beside TLS handshakes, a slow disk and large batches, compared with 940faeec.
-            Needs wrk, cc and a native server.
-  large-table  Uniform and Zipf reads of ten times the caches' size, compared with 495dab0d. Needs the same as regression.
+  production  Three nodes with signatures, TLS, encryption and PITR, compared with plain ones and MongoDB.
+            Needs wrk, and mongod or micromamba.
+  regression  Such nodes and plain ones, compared with the oldest supported build. Needs wrk, and a native server to compare.
   scale     The busiest node's CPU time and traffic at one load on 3, 6 and 12 such nodes. Needs ss.
   log       The replicated log compared with a three-member etcd; strong reads; the cost when idle.
-  links     Raft frames between two nodes, over gRPC and over a direct link.
-  builds    CPU per operation compared with another build: --other "$(./dev build former)".
   changes   The cost of a stream and of a GSI for PutItem, the lag of the index, and GetRecords. Needs wrk.
   consistent-indexes  The latency and CPU time of PutItem with and without consistent indexes, on three nodes.
   trigger   The delay of dyna trigger at one node's peak PutItem rate. Needs wrk.
@@ -29,27 +21,21 @@ usage: ./dev bench NAME [options]
   strong    The latency of a strongly consistent table whose regions are 150 ms apart. Needs root.
   ttl       100,000 items that expire together, and the effect on requests.
   bulk-put  A bulk put of 200,000 items compared with dyna import into an existing table, and its memory.
-  import    dyna import of 1,000,000 items compared with filling a replica in another region.
   backups   Write latency during a backup, the cost of point-in-time recovery, and a 10 GB restore. Needs wrk.
   disk      More data than memory: a slow disk, the p99 with 3 GB, and YCSB on 20 GB, with a plot in artifacts. Needs cc.
   large-node  Ten million items, the p99 during compactions, 100,000 table files, and 512 groups. Needs prlimit.
   split     How long 20 splits of 1 GiB pause the writes to the parent and to the child.
-  growth    Throughput and p99 while three nodes with one group become six with seven, with a plot in artifacts.
   checks    The p99 of puts and gets while a server verifies its checksums.
   catalog   The cost of creating a table with 10 and with 2,500 tables.
   aging     What deleted items, 2,500 idle tables and an archive of 30 days cost, compared with a new cluster. Needs cc.
-  metering  The cost of counting and admitting a GetItem. Needs wrk.
   patterns  The cost of access patterns for a GetItem, and their memory after a million expressions. Needs wrk.
   overload  Five times the load that three nodes can serve, and its effect on a quiet table.
   auth      The cost of signatures, TLS, policies and web identities for GetItem. Needs wrk.
   encryption  The cost of encryption at rest for GetItem, PutItem, Query and Scan. Needs wrk.
   cache     Hits, misses and memory of a router with --cache, and the cost for PutItem. Needs wrk.
-  trace     The cost of tracing for GetItem, off and on. Needs wrk.
   rest      Time to the first response, and memory when idle. The targets are for the native server.
   starts    Start-up time of an empty test database compared with dynalite and moto. Needs node.
   amplify   Bytes written to the device for each byte of 1 KiB puts (10 minutes).
-  soak      10 GB of overwrites of 100 MB of data in a heap of 512 MB.
-  large     100 clients with batches of 10 MB in a heap of 512 MB, and small requests at the same time.
 
 ./dev bench NAME --help lists the options. A missed target fails the command unless --unjudged is given.
 END
@@ -69,7 +55,7 @@ prepare_vectors() {
 }
 
 bench() {
-  local command=compare baseline=$pinned_build other
+  local command=compare other
   case ${1:-} in
     -h | --help) bench_usage; return ;;
     "" | -*) ;;
@@ -83,9 +69,8 @@ bench() {
     from_conda mongod mongodb=8.0.23 || return
   fi
   if [[ $command == vectors && $* != *--help* ]]; then prepare_vectors || return; fi
-  if [[ $command =~ ^(regression|interference|large-table)$ && ! $* =~ --other|--help ]]; then
-    case $command in interference) baseline=940faeec ;; large-table) baseline=495dab0d ;; esac
-    other=$(former_server --native "$baseline") || return
+  if [[ $command == regression && ! $* =~ --other|--help ]]; then
+    other=$(former_server --native) || return
     set -- --other "$other" "$@"
   fi
   build_changed src/DynaCluster.Server

@@ -52,7 +52,7 @@ Use from outside
   release             Make a release with the suffix -dev.0, try each part, and run conformance against its server.
   old-processor       The message of the native programs on an emulated processor without AVX2. Needs qemu-user.
   arm64               Cross-compile for Linux arm64, and run a smoke test with encryption. Needs qemu-user and micromamba.
-  benchmarks          The comparisons with other products for one second each, to show that they run.
+  benchmarks          Every benchmark except regression for a moment, to show that it runs. Needs wrk, etcd and node.
 
 Deployment
   manifests           Render and validate the Kubernetes overlays. Needs kubectl and node.
@@ -381,14 +381,48 @@ suite_arm64() {
   (cd "$out" && ../../deploy/release/smoke "${emulator[@]}" ./dynacluster)
 }
 
+# Runs a benchmark without judging its targets. If it does not succeed, the caller's failed or skipped gets its name.
+try_benchmark() {
+  local own=0
+  say "./dev bench $*"
+  ./dev bench "$@" --unjudged || own=$?
+  if [ "$own" -eq 75 ]; then skipped+=" $1"; elif [ "$own" -ne 0 ]; then failed+=" $1"; fi
+}
+
 suite_benchmarks() {
+  local failed="" skipped="" short=(--pairs 1 --seconds 1)
   needs wrk npm etcd
-  set -- --pairs 1 --seconds 1 --unjudged
-  ./dev bench compare "$@"
-  ./dev bench changes "$@"
-  ./dev bench regions "$@" --items 2000 --changes 4000
-  ./dev bench log "$@" --rest 1
-  ./dev bench cluster "$@" --parts put
+  try_benchmark compare "${short[@]}"
+  try_benchmark cluster "${short[@]}" --parts put
+  try_benchmark production "${short[@]}" --rate-seconds 2
+  try_benchmark scale "${short[@]}" --nodes 6
+  try_benchmark log "${short[@]}" --rest 1
+  try_benchmark changes "${short[@]}"
+  try_benchmark consistent-indexes "${short[@]}"
+  try_benchmark trigger --seconds 1
+  try_benchmark backfill --items 5000
+  try_benchmark vectors "${short[@]}" --sizes 2000
+  try_benchmark regions "${short[@]}" --items 2000 --changes 4000
+  try_benchmark strong --seconds 1 --idle 1
+  try_benchmark ttl --seconds 1 --items 2000
+  try_benchmark bulk-put --items 2000
+  try_benchmark backups "${short[@]}" --gigabytes 0.01
+  try_benchmark disk "${short[@]}" --scale 0.002
+  try_benchmark large-node "${short[@]}" --items 400000 --files 500 --groups 128
+  try_benchmark split --mebibytes 8 --splits 2
+  try_benchmark checks "${short[@]}" --items 2000
+  try_benchmark catalog "${short[@]}" --tables 100
+  try_benchmark aging --seconds 1 --deletions 20000 --items 30000 --tables 100 --days 3
+  try_benchmark patterns "${short[@]}" --expressions 10000
+  try_benchmark overload --seconds 1
+  try_benchmark auth "${short[@]}"
+  try_benchmark encryption "${short[@]}" --items 2000
+  try_benchmark cache "${short[@]}" --items 2000
+  try_benchmark rest --rest 2
+  try_benchmark starts --rounds 1
+  try_benchmark amplify --seconds 3
+  [ -z "$failed" ] || { echo "These benchmarks failed:$failed" >&2; return 1; }
+  [ -z "$skipped" ] || { echo "These benchmarks lack a program, and the others ran:$skipped" >&2; return 75; }
 }
 
 suite_manifests() {

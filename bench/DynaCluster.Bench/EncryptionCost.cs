@@ -23,7 +23,7 @@ internal static class EncryptionCost
             encrypted = await Target.StartOursAsync("--master-key", "file:" + key);
         await Dataset.LoadAsync(plain, keys, ItemBytes);
         await Dataset.LoadAsync(encrypted, keys, ItemBytes);
-        BuildComparison comparison = new(null, 1, pairs, seconds);
+        CpuComparison comparison = new(pairs, seconds);
         bool isMet = true;
         foreach ((string name, double bar) in s_workloads)
         {

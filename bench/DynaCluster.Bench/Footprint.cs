@@ -4,8 +4,7 @@ using DynaCluster.Processes;
 
 namespace DynaCluster.Bench;
 
-/// <summary>What ours takes: time to the first answer, memory at rest, device bytes per user byte, memory and disk
-/// under overwrites.</summary>
+/// <summary>The time to the first response, the memory when idle, and the device bytes per user byte.</summary>
 internal static class Footprint
 {
     private const long MiB = 1024 * 1024;
@@ -46,32 +45,6 @@ internal static class Footprint
             + $"data directory {ProcessMeter.FolderBytes(ours.Folder) / MiB} MiB"));
         return Judge(factor <= 6, $"device bytes per user byte {factor:F2} (target 6)")
             & Judge(moved <= 0.1 * log, $"share of log bytes rewritten {moved / log:P1} (target 10 %)");
-    }
-
-    /// <summary>Overwrites of 100 MB of live data in a heap of 512 MB.</summary>
-    public static async Task<bool> SoakAsync(double gigabytes)
-    {
-        const int itemBytes = 10 * 1024;
-        const int keys = 10_000;
-        const int slice = 20;
-        Environment.SetEnvironmentVariable("DOTNET_GCHeapHardLimit", "20000000"); // for the child: 512 MB
-        await using Target ours = await Target.StartOursAsync();
-        await Dataset.LoadAsync(ours, keys: 100, itemBytes);
-        double written = 0;
-        while (written < gigabytes * 1e9)
-        {
-            LoadResult load = await Wrk.RunAsync(ours, new Workload("put", 32, keys, itemBytes, Pool: keys), slice);
-            written += (double)load.Operations * itemBytes;
-            Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
-                $"      {written / 1e9,6:F1} GB overwritten, {load.OperationsPerSecond:F0} ops/s, resident "
-                + $"{ProcessMeter.ResidentBytes(ours.ProcessId) / MiB} MiB, "
-                + $"data directory {ProcessMeter.FolderBytes(ours.Folder) / MiB} MiB"));
-        }
-
-        long peak = ProcessMeter.PeakResidentBytes(ours.ProcessId) / MiB;
-        long folder = ProcessMeter.FolderBytes(ours.Folder) / MiB;
-        return Judge(peak <= 1024, $"peak resident memory {peak} MiB (target 1024)")
-            & Judge(folder <= 1024, $"final size of the data directory {folder} MiB (target 1024)");
     }
 
     public static bool Judge(bool met, FormattableString what)

@@ -21,7 +21,6 @@ Option<int> pairs = new("--pairs") { Description = "Number of pairs of runs.", D
 Option<int> seconds = new("--seconds") { Description = "Seconds per run.", DefaultValueFactory = _ => 4 };
 Option<int> rest = new("--rest") { Description = "Seconds to stay idle.", DefaultValueFactory = _ => 60 };
 Option<int> long10 = new("--seconds") { Description = "Duration in seconds.", DefaultValueFactory = _ => 600 };
-Option<double> gigabytes = new("--gigabytes") { Description = "Gigabytes to write.", DefaultValueFactory = _ => 10 };
 Option<bool> unjudged = new("--unjudged")
 {
     Description = "Print missed targets, but exit with status 0.",
@@ -38,12 +37,6 @@ compare.SetAction(async (parsed, _) => Exit(parsed,
 Command authBench = new("auth", "Measure the cost of signatures, TLS and policies.") { pairs, seconds };
 authBench.SetAction(async (parsed, _) => Exit(parsed,
     await SecurityComparison.RunAsync(parsed.GetValue(pairs), parsed.GetValue(seconds))));
-Command traceBench = new("trace", "Measure the cost of tracing for GetItem, off and on.") { pairs, seconds };
-traceBench.SetAction(async (parsed, _) => Exit(parsed,
-    await TracingCost.RunAsync(parsed.GetValue(pairs), parsed.GetValue(seconds))));
-Command metering = new("metering", "Measure the cost of counting and admitting a GetItem.") { pairs, seconds };
-metering.SetAction(async (parsed, _) => Exit(parsed,
-    await MeteringCost.RunAsync(parsed.GetValue(pairs), parsed.GetValue(seconds))));
 Option<int> expressions =
     new("--expressions") { Description = "Distinct expressions to send.", DefaultValueFactory = _ => 1_000_000 };
 Command patterns =
@@ -66,9 +59,6 @@ cache.SetAction(async (parsed, _) => Exit(parsed,
 Command overload = new("overload", "Apply five times the load that three nodes can serve.") { seconds };
 overload.SetAction(async (parsed, _) => Exit(parsed, await OverloadTrial.RunAsync(parsed.GetValue(seconds))));
 
-Option<int> imported = new("--items") { Description = "Number of 1 KB items.", DefaultValueFactory = _ => 1_000_000 };
-Command importBench = new("import", "Compare dyna import with filling a new region's replica.") { imported };
-importBench.SetAction(async (parsed, _) => Exit(parsed, await ImportComparison.RunAsync(parsed.GetValue(imported))));
 Option<int> bulkItems = new("--items") { Description = "Number of 1 KB items.", DefaultValueFactory = _ => 200_000 };
 Command bulkPut = new("bulk-put", "Compare a bulk put with dyna import into an existing table.") { bulkItems };
 bulkPut.SetAction(
@@ -88,28 +78,10 @@ Command starts = new("starts", "Compare the start-up time of an empty test datab
 starts.SetAction(async (parsed, _) => Exit(parsed, await StartComparison.RunAsync(parsed.GetValue(rounds))));
 Command amplify = new("amplify", "Measure write amplification: device bytes per user byte of 1 KiB puts.") { long10 };
 amplify.SetAction(async (parsed, _) => Exit(parsed, await Footprint.AmplifyAsync(parsed.GetValue(long10))));
-Command soak = new("soak", "Overwrite 100 MB of live data repeatedly, with a 512 MB heap.") { gigabytes };
-soak.SetAction(async (parsed, _) => Exit(parsed, await Footprint.SoakAsync(parsed.GetValue(gigabytes))));
-Option<int> batches = new("--batches") { Description = "Batches per client.", DefaultValueFactory = _ => 2 };
-Option<int> clients = new("--clients") { Description = "Concurrent clients.", DefaultValueFactory = _ => 100 };
-Command large = new("large", "Send 10 MB batches and measure concurrent small requests.") { clients, batches };
-large.SetAction(async (parsed, _) => Exit(parsed,
-    await new LargeRequests(parsed.GetValue(clients), parsed.GetValue(batches)).RunAsync()));
 Command ladder = new("ladder", "Internal: run the reference server for compare.") { data };
 ladder.SetAction((parsed, _) => LadderServer.RunAsync(
     parsed.GetValue(data)!, keys: 20_000, itemBytes: 1024)); // the option is required
-Option<int> bodyBytes = new("--body") { Description = "Request body size, in bytes.", Required = true };
-Option<int> callers = new("--callers") { Description = "Concurrent calls in each direction.", Required = true };
 Option<bool> tcp = new("--tcp") { Description = "Use a plain TCP socket instead of gRPC." };
-Command links = new("links", "Compare gRPC with a plain socket for Raft frames between two nodes, in alternating runs.")
-{
-    pairs, seconds,
-};
-links.SetAction(async (parsed, _) => Exit(parsed,
-    await new LinkComparison(parsed.GetValue(pairs), parsed.GetValue(seconds)).RunAsync()));
-Command linkNode = new("link-node", "Internal: run one node for links.") { bodyBytes, callers, seconds, tcp };
-linkNode.SetAction((parsed, _) => new LinkNode(
-    parsed.GetValue(bodyBytes), parsed.GetValue(callers), parsed.GetValue(seconds)).RunAsync(parsed.GetValue(tcp)));
 Option<string[]> parts = Several(
     "--parts", "Parts to run: writes, groups (writes to eight groups), reads, rest (idle cost), links.",
     "writes", "groups", "reads", "rest");
@@ -155,21 +127,12 @@ Command changesBench = new("changes", "Measure the cost of a stream and a GSI, t
 };
 changesBench.SetAction(async (parsed, _) => Exit(parsed, await new ChangesComparison(
     parsed.GetValue(pairs), parsed.GetValue(seconds)).RunAsync()));
-Option<FileInfo> formerBuild = new Option<FileInfo>("--other")
-{
-    Description = "Path of another build's dynacluster. Compares the table without the tag in both builds instead.",
-}.AcceptExistingOnly();
 Command consistentIndexes = new("consistent-indexes", "Measure the cost of consistent indexes for PutItem.")
 {
-    pairs, seconds, formerBuild,
+    pairs, seconds,
 };
-consistentIndexes.SetAction(async (parsed, _) =>
-{
-    ConsistentIndexCost cost = new(parsed.GetValue(pairs), parsed.GetValue(seconds));
-    return Exit(parsed, await (parsed.GetValue(formerBuild) is { } server
-        ? cost.CompareBuildsAsync(server.FullName)
-        : cost.CompareTablesAsync()));
-});
+consistentIndexes.SetAction(async (parsed, _) => Exit(parsed,
+    await new ConsistentIndexCost(parsed.GetValue(pairs), parsed.GetValue(seconds)).RunAsync()));
 Option<int> loaded = new("--seconds") { Description = "Seconds of load.", DefaultValueFactory = _ => 30 };
 Option<FileInfo> dyna = new Option<FileInfo>("--dyna")
 {
@@ -241,34 +204,6 @@ Option<string> doors = new("--endpoints") { Description = "Comma-separated endpo
 Command clientNode = new("client-node", "Internal: run one client for cluster.") { sdk, doors };
 clientNode.SetAction((parsed, _) => new ClientNode(
     parsed.GetValue(sdk)!, parsed.GetValue(doors)!.Split(',')).RunAsync()); // both are required
-Option<FileInfo> other = new Option<FileInfo>("--other")
-{
-    Description = "Path of the other build's dynacluster. Without it, only this build is measured, with no verdict.",
-}.AcceptExistingOnly();
-Option<int> groupCount = new("--groups") { Description = "Number of partition groups.", DefaultValueFactory = _ => 4 };
-Option<int> buildPairs = new("--pairs") { Description = "Pairs per workload.", DefaultValueFactory = _ => 7 };
-Option<int> buildSeconds = new("--seconds") { Description = "Seconds per run.", DefaultValueFactory = _ => 2 };
-Option<double> bar = new("--bar")
-{
-    Description = "Maximum CPU time per operation, as a multiple of the other build's (median of the pairs).",
-    DefaultValueFactory = _ => 1.05,
-};
-string[] usualWorkloads = ["put", "get", "strong-get", "forward", "query", "scan"];
-Option<string[]> workloads = Several(
-    "--workloads",
-    $"Workloads to run: {string.Join(", ", usualWorkloads)}, or transact, which the oldest builds reject.",
-    usualWorkloads);
-Command builds = new("builds", """
-    Compare the CPU time per operation of this build and another build, in alternating runs on three-node clusters.
-    A pair is two runs of each build. A workload takes (4 x pairs + 8 to 24) x seconds; with the default options,
-    the six usual workloads take 8 to 12 minutes.
-    """)
-{
-    other, groupCount, buildPairs, buildSeconds, workloads, bar,
-};
-builds.SetAction(async (parsed, _) => Exit(parsed, await new BuildComparison(
-    parsed.GetValue(other)?.FullName, parsed.GetValue(groupCount), parsed.GetValue(buildPairs),
-    parsed.GetValue(buildSeconds)).RunAsync(parsed.GetValue(workloads)!, parsed.GetValue(bar)))); // it has a default
 Option<int> tables = new("--tables") { Description = "Tables in the full catalog.", DefaultValueFactory = _ => 2500 };
 Command catalog = new("catalog", "Compare the cost of a catalog change with few and with many tables.")
 {
@@ -285,12 +220,6 @@ Option<int> splits = new("--splits") { Description = "Number of splits.", Defaul
 Command split = new("split", "Measure how long a split pauses writes to each half.") { mebibytes, splits };
 split.SetAction(async (parsed, _) =>
     Exit(parsed, await SplitPause.RunAsync(1024 * parsed.GetValue(mebibytes), parsed.GetValue(splits))));
-Option<int> paced = new("--clients") { Description = "Clients, each at 100 requests/s.", DefaultValueFactory = _ => 8 };
-Option<int> around = new("--seconds") { Description = "Seconds before and after.", DefaultValueFactory = _ => 20 };
-Command growth = new("growth", "Plot throughput and p99 while three nodes become six.") { mebibytes, paced, around };
-growth.SetAction(async (parsed, _) => Exit(parsed, await new GrowthTrial(
-    1024 * parsed.GetValue(mebibytes), parsed.GetValue(paced), parsed.GetValue(around))
-    .RunAsync(Artifact("growth.svg"))));
 Command logNode = new("log-node", "Internal: run one node for log.") { data, node, groups, tcp };
 logNode.SetAction((parsed, _) => new LogNode(
     parsed.GetValue(data)!, parsed.GetValue(node), parsed.GetValue(groups), parsed.GetValue(tcp)).RunAsync());
@@ -298,12 +227,10 @@ logNode.SetAction((parsed, _) => new LogNode(
 ProductionCommands production = new(pairs, Exit);
 RootCommand root = new("Runs DynaCluster's benchmarks. Each result is compared with a baseline or a target.")
 {
-    unjudged, authBench, traceBench, importBench, bulkPut, strong, metering, overload, encryption, cache, split, growth,
-    patterns, consistentIndexes,
-    compare, idle, starts, amplify, soak, large, ladder, links, linkNode, logBench, logNode, clusterBench,
-    clientNode, builds, ttlBench, changesBench, backfill, regionsBench, backups, catalog, trigger, checks,
-    DiskCommand.Create(pairs, seconds, Exit), production.CreateProduction(seconds), production.CreateScale(),
-    production.CreateRegression(seconds), production.CreateInterference(seconds), production.CreateLargeTable(seconds),
+    unjudged, authBench, bulkPut, strong, overload, encryption, cache, split, patterns, consistentIndexes, compare,
+    idle, starts, amplify, ladder, logBench, logNode, clusterBench, clientNode, ttlBench, changesBench, backfill,
+    regionsBench, backups, catalog, trigger, checks, DiskCommand.Create(pairs, seconds, Exit),
+    production.CreateProduction(seconds), production.CreateScale(), production.CreateRegression(seconds),
     VectorCommand.Create(pairs, seconds, Exit, GraphFile), AgingCommand.Create(seconds, Exit),
     LargeNodeCommand.Create(Exit),
 };

@@ -20,7 +20,7 @@ internal static class CacheCost
 
     public static async Task<bool> RunAsync(int keys, int pairs, int seconds)
         => await CompareRoutersAsync(keys, pairs, seconds)
-            & await WatchCost.RunAsync(new(null, 1, pairs, seconds), new("put", Connections, keys, ItemBytes));
+            & await WatchCost.RunAsync(new(pairs, seconds), new("put", Connections, keys, ItemBytes));
 
     private static async Task<bool> CompareRoutersAsync(int keys, int pairs, int seconds)
     {
@@ -38,7 +38,7 @@ internal static class CacheCost
             Connections = 16, // more would overload the storage node, which then throttles
             RequestFile = await LoadPartitionsAsync(storage, folder.Path),
         };
-        BuildComparison comparison = new(null, 1, pairs, seconds);
+        CpuComparison comparison = new(pairs, seconds);
         Task<bool> CompareAsync(string name, Target cached, Workload load, double bar) => comparison.CompareAsync(
             name,
             [.. new[] { plain, cached }.Select(one => new Side(

@@ -8,7 +8,7 @@ internal static class WatchCost
 {
     private const int Routers = 8;
 
-    public static async Task<bool> RunAsync(BuildComparison comparison, Workload puts)
+    public static async Task<bool> RunAsync(CpuComparison comparison, Workload puts)
     {
         int port = FreePorts.Take();
         await using Target alone = await Target.StartOursAsync(),

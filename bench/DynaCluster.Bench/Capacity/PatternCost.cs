@@ -18,12 +18,13 @@ namespace DynaCluster.Bench.Capacity;
 internal static class PatternCost
 {
     private const int Calls = 2_000_000;
+    private const int Keys = 20_000;
     private const double PartMax = 0.02;
     private const double AddedMegabytesMax = 32;
 
     public static async Task<bool> RunAsync(int pairs, int seconds, int expressions)
     {
-        double whole = await MeteringCost.MeasureWholeAsync(pairs, seconds);
+        double whole = await MeasureWholeAsync(pairs, seconds);
         bool isMet = true;
         foreach (string projection in (string[])["", "field0, field1, field2"])
         {
@@ -36,6 +37,23 @@ internal static class PatternCost
         (double on, double off) = (await FloodAsync("on", expressions), await FloodAsync("off", expressions));
         return isMet & Footprint.Judge(on - off <= AddedMegabytesMax,
             $"{expressions:N0} expressions: {on:F0} MB, with --patterns off {off:F0} (target +{AddedMegabytesMax})");
+    }
+
+    /// <returns>A server's CPU time for one GetItem, in microseconds.</returns>
+    private static async Task<double> MeasureWholeAsync(int pairs, int seconds)
+    {
+        double[] wholes = new double[pairs];
+        await using (Target server = await Target.StartOursAsync())
+        {
+            await Dataset.LoadItemsAsync(server, Keys, 1024);
+            for (int run = -1; run < pairs; run++)
+            {
+                wholes[Math.Max(0, run)] =
+                    (await Wrk.RunAsync(server, new("get", 64, Keys, 1024), seconds)).CpuMicroseconds;
+            }
+        }
+
+        return ClusterComparison.Median(wholes);
     }
 
     /// <returns>The CPU time of the calls that the operation and the pipeline make, in microseconds.</returns>

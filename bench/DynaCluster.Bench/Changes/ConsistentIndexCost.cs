@@ -9,7 +9,6 @@ internal sealed class ConsistentIndexCost(int pairs, int seconds)
     private const int Groups = 4;
     private const double LatencyMax = 2.5;
     private const double CpuMax = 1.3;
-    private const double UntaggedCpuMax = 1.02;
 
     private static readonly FixedLoad[] s_fixed =
     [
@@ -17,7 +16,7 @@ internal sealed class ConsistentIndexCost(int pairs, int seconds)
         new("300 puts/s", 300, static _ => OrderOperation.PutItem),
     ];
 
-    public async Task<bool> CompareTablesAsync()
+    public async Task<bool> RunAsync()
     {
         await using LoadedTrio trio = await LoadedTrio.StartAsync(Groups);
         Target cluster = trio.Target;
@@ -38,19 +37,6 @@ internal sealed class ConsistentIndexCost(int pairs, int seconds)
         }
 
         return isMet & Judge("1 client", await AlternateAsync(Saturate(1)));
-    }
-
-    /// <summary>Compares a table without the tag in this build and in another build's server.</summary>
-    public async Task<bool> CompareBuildsAsync(string other)
-    {
-        await using LoadedTrio former = await LoadedTrio.StartAsync(Groups, other),
-            current = await LoadedTrio.StartAsync(Groups);
-        using IndexedTable before = new(former.Target, "untagged"), after = new(current.Target, "untagged");
-        await before.CreateAsync(isTagged: false);
-        await after.CreateAsync(isTagged: false);
-        Func<IndexedTable, int, Task<LoadResult>> run = Saturate(RatedLoad.InFlight);
-        return await new BuildComparison(other, Groups, pairs, seconds).CompareAsync(
-            "without the tag", [SideOf("other build", before, run), SideOf("this build", after, run)], UntaggedCpuMax);
     }
 
     private static Side SideOf(string name, IndexedTable table, Func<IndexedTable, int, Task<LoadResult>> run)

@@ -22,10 +22,9 @@ internal sealed class LoadedTrio : IAsyncDisposable
     public IReadOnlyList<string> GrpcEndpoints => [.. _servers.Nodes.Places.Select(static place => place.GrpcAddress)];
 
     /// <param name="groups">Null: as many as a new cluster gets on this machine.</param>
-    /// <param name="binary">Another build's server; null: this one's.</param>
-    public static async Task<LoadedTrio> StartAsync(int? groups, string? binary = null)
+    public static async Task<LoadedTrio> StartAsync(int? groups)
     {
-        LoadedTrio trio = new(await ServerTrio.StartAsync(CancellationToken.None, binary, groups));
+        LoadedTrio trio = new(await ServerTrio.StartAsync(CancellationToken.None, groups: groups));
         try
         {
             await trio.SettleAsync();

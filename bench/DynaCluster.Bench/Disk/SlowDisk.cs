@@ -39,9 +39,6 @@ internal sealed class SlowDisk : IDisposable
     /// <summary>The command that starts a server on this disk.</summary>
     public IReadOnlyList<string> Prefix { get; }
 
-    /// <summary>The delayed reads for requests, by all servers on this disk.</summary>
-    public long PoolReads => Read(Counter.PoolReads);
-
     /// <summary>The bytes that the server has read with any system call while the disk was slow.</summary>
     private long AllBytes { get; set; }
 

@@ -19,10 +19,10 @@ internal static class SplitPause
     public static async Task<bool> RunAsync(int items, int splits)
     {
         await using RunFolder folder = await RunFolder.CreateAsync();
-        await using GrowingCluster cluster = new(folder);
+        await using SplitCluster cluster = new(folder);
         await cluster.StartAsync();
         await cluster.FillAsync(items);
-        List<NodeSetup> nodes = [.. cluster.Nodes.Places.Take(GrowingCluster.Zones)];
+        List<NodeSetup> nodes = [.. cluster.Nodes.Places];
         await Task.WhenAll(nodes.Select(node => cluster.Nodes.TerminateAsync(node.Index)));
         nodes.ForEach(static node => Directory.Move(node.Data, node.Data + ".saved"));
 
@@ -79,7 +79,7 @@ internal static class SplitPause
         while (!until.IsCompleted)
         {
             long begun = Stopwatch.GetTimestamp();
-            await client.PutAsync(GrowingCluster.Table, GrowingCluster.ItemOf(key));
+            await client.PutAsync(SplitCluster.Table, SplitCluster.ItemOf(key));
             longest = Math.Max(longest, Stopwatch.GetElapsedTime(begun).TotalMilliseconds);
             await Task.Delay(2);
         }

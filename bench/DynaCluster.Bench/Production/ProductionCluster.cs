@@ -18,14 +18,11 @@ internal sealed record ClusterShape(string Name)
     public int Nodes { get; init; } = 3;
 
     /// <summary>Null for the default on this machine. With a number, the start also waits until no transfer would
-    /// spread the leaders more evenly, which older builds may never reach.</summary>
+    /// spread the leaders more evenly.</summary>
     public int? Groups { get; init; }
 
     /// <summary>Turns off signatures, TLS, encryption and point-in-time recovery.</summary>
     public bool IsPlain { get; init; }
-
-    /// <summary>Further options of every node.</summary>
-    public IReadOnlyList<string> Options { get; init; } = [];
 }
 
 /// <summary>Nodes in three zones with signatures, TLS, encryption at rest, and point-in-time recovery for a filled
@@ -48,7 +45,7 @@ internal sealed class ProductionCluster : IAsyncDisposable
         string[] options =
         [
             "--archive", folder.At("archive"), "--journal-interval", "1s", "--split", "off",
-            .. shape.IsPlain ? [] : _secrets.CreateFiles(), .. shape.Options,
+            .. shape.IsPlain ? [] : _secrets.CreateFiles(),
         ];
         NodeSetup[] places = [.. Enumerable.Range(0, shape.Nodes).Select(node => NodeSetup.In(folder, node) with
         {
@@ -107,15 +104,13 @@ internal sealed class ProductionCluster : IAsyncDisposable
         return new Side(Target.Name, length => load.RunAsync(() => Target.Cpu, SendNextAsync, length));
     }
 
-    public Side Saturate(OrderOperation operation) => Saturate(
-        operation,
-        Enumerable.Range(0, operation == OrderOperation.PutItem ? OrderTable.Cycle : OrderTable.Items)
-            .Select(request => OrderTable.BodyOf(operation, request)));
-
     /// <summary>Signs requests for wrk, which stay valid for 15 minutes. A run's CPU time includes the background work
     /// after it.</summary>
-    public Side Saturate(OrderOperation operation, IEnumerable<string> bodies)
+    public Side Saturate(OrderOperation operation)
     {
+        IEnumerable<string> bodies = Enumerable
+            .Range(0, operation == OrderOperation.PutItem ? OrderTable.Cycle : OrderTable.Items)
+            .Select(request => OrderTable.BodyOf(operation, request));
         string file = _folder.At($"{operation}.requests");
         File.WriteAllText(
             file, string.Concat(bodies.Select(body => Wrk.SignedRequest(_secrets.Key, operation.ToString(), body))));
@@ -128,13 +123,6 @@ internal sealed class ProductionCluster : IAsyncDisposable
             return run with { CpuMicroseconds = (Target.Cpu - before).TotalMicroseconds / run.Operations };
         });
     }
-
-    public Task WaitUntilIdleAsync() => BackupRequests.WaitUntilAsync("the nodes are idle", async () =>
-    {
-        TimeSpan before = Target.Cpu;
-        await Task.Delay(3 * RatedLoad.Aftermath);
-        return Target.Cpu - before < RatedLoad.Aftermath / 2;
-    });
 
     public async ValueTask DisposeAsync()
     {

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using DynaCluster.Processes;
 
 namespace DynaCluster.Bench.Production;
 
@@ -11,20 +10,10 @@ internal sealed class ProductionCommands(Option<int> pairs, Func<ParseResult, bo
     {
         Option<string[]> parts = new("--parts")
         {
-            Description = "What to compare with: plain (this build without those features), other (needs --other), "
-                + "mongodb. Default: all that are possible.",
+            Description = "What to compare with: plain (this build without those features), mongodb. Default: both.",
             AllowMultipleArgumentsPerToken = true,
         };
-        parts.AcceptOnlyFromAmong("plain", "other", "mongodb");
-        Option<FileInfo> other = CreateOther(isRequired: false);
-        Option<double[]> targets = new("--targets")
-        {
-            Description = "Minimum throughput of PutItem, GetItem and Query, as multiples of the other build's. The "
-                + "defaults are for 940faeec.",
-            AllowMultipleArgumentsPerToken = true,
-            Arity = new ArgumentArity(3, 3),
-            DefaultValueFactory = _ => [1.6, 1.5, 1.4],
-        };
+        parts.AcceptOnlyFromAmong("plain", "mongodb");
         Option<OrderOperation[]> operations = new("--operations")
         {
             Description = "Operations to measure at saturation, and against MongoDB.",
@@ -34,16 +23,8 @@ internal sealed class ProductionCommands(Option<int> pairs, Func<ParseResult, bo
         Option<int> rateSeconds = CreateRateSeconds();
         Command command = new("production", "Compare three nodes with signatures, TLS, encryption and PITR.")
         {
-            pairs, seconds, rateSeconds, parts, other, targets, operations,
+            pairs, seconds, rateSeconds, parts, operations,
         };
-        command.Validators.Add(given =>
-        {
-            if (given.GetResult(parts) is { } chosen
-                && chosen.Tokens.Any(static part => part.Value == "other") != given.GetResult(other) is not null)
-            {
-                given.AddError("Give --other and the part other together.");
-            }
-        });
         command.SetAction(async (parsed, _) =>
         {
             bool Wants(string part) => parsed.GetValue(parts) is not [_, ..] chosen || chosen.Contains(part);
@@ -52,9 +33,7 @@ internal sealed class ProductionCommands(Option<int> pairs, Func<ParseResult, bo
                 ours, parsed.GetRequiredValue(operations), parsed.GetValue(pairs), parsed.GetValue(seconds),
                 parsed.GetValue(rateSeconds));
             bool isMet = !Wants("plain")
-                || await comparison.CompareAsync(new ClusterShape("plain") { IsPlain = true }, targets: null);
-            isMet &= parsed.GetValue(other) is not { } build || await comparison.CompareAsync(
-                new ClusterShape("the other build") { Server = build.FullName }, parsed.GetRequiredValue(targets));
+                || await comparison.CompareAsync(new ClusterShape("plain") { IsPlain = true });
             return exit(parsed, isMet & (!Wants("mongodb") || await comparison.CompareWithMongoAsync()));
         });
         return command;
@@ -62,7 +41,11 @@ internal sealed class ProductionCommands(Option<int> pairs, Func<ParseResult, bo
 
     public Command CreateRegression(Option<int> seconds)
     {
-        Option<FileInfo> other = CreateOther(isRequired: true);
+        Option<FileInfo> other = new Option<FileInfo>("--other")
+        {
+            Description = "Path of another build's dynacluster. By default, ./dev bench builds the baseline.",
+            Required = true,
+        }.AcceptExistingOnly();
         Option<int> rateSeconds = CreateRateSeconds();
         Command command = new("regression", "Check that no operation takes more CPU time than in another build.")
         {
@@ -83,36 +66,6 @@ internal sealed class ProductionCommands(Option<int> pairs, Func<ParseResult, bo
             isMet &= await trial.RunAsync(new ClusterShape("plain") { IsPlain = true }, rateSeconds: 0);
             return exit(parsed, isMet);
         });
-        return command;
-    }
-
-    public Command CreateInterference(Option<int> seconds)
-    {
-        Option<FileInfo> other = CreateOther(isRequired: true);
-        Command command = new("interference", "Compare the p99 of small reads beside other work with another build's.")
-        {
-            pairs, seconds, other,
-        };
-        command.SetAction(async (parsed, _) =>
-        {
-            await using RunFolder folder = await RunFolder.CreateAsync();
-            await using InterferenceTrial trial = new(parsed.GetValue(pairs), parsed.GetValue(seconds));
-            return exit(parsed, await trial.RunAsync(folder, parsed.GetRequiredValue(other).FullName));
-        });
-        return command;
-    }
-
-    public Command CreateLargeTable(Option<int> seconds)
-    {
-        Option<FileInfo> other = CreateOther(isRequired: true);
-        Command command = new("large-table", "Compare reads of a table ten times the caches with another build's.")
-        {
-            pairs, seconds, other,
-        };
-        command.SetAction(async (parsed, _) => exit(
-            parsed,
-            await new LargeTableTrial(parsed.GetValue(pairs), parsed.GetValue(seconds))
-                .RunAsync(parsed.GetRequiredValue(other).FullName)));
         return command;
     }
 
@@ -148,10 +101,4 @@ internal sealed class ProductionCommands(Option<int> pairs, Func<ParseResult, bo
         });
         return option;
     }
-
-    private static Option<FileInfo> CreateOther(bool isRequired) => new Option<FileInfo>("--other")
-    {
-        Description = "Path of another build's dynacluster.",
-        Required = isRequired,
-    }.AcceptExistingOnly();
 }

@@ -2,7 +2,7 @@ using DynaCluster.Bench.Clusters;
 
 namespace DynaCluster.Bench.Production;
 
-/// <summary>Compares a <see cref="ProductionCluster"/> with another configuration or build, and with MongoDB.</summary>
+/// <summary>Compares a <see cref="ProductionCluster"/> with another configuration, and with MongoDB.</summary>
 /// <param name="rateSeconds">The length of a run of a <see cref="FixedLoad"/>; 0 leaves those loads out.</param>
 internal sealed class ProductionComparison(
     ProductionCluster ours, IReadOnlyList<OrderOperation> operations, int pairs, int seconds, int rateSeconds)
@@ -11,9 +11,7 @@ internal sealed class ProductionComparison(
     private static readonly double[] s_mongoTargets = [0.2, 0.4, 0.6];
 
     /// <summary>Saturates both clusters in turn, and then offers them the fixed loads.</summary>
-    /// <param name="targets">The least throughput as a multiple of the baseline's, in the order of
-    /// <see cref="OrderOperation"/>; null if there is no target.</param>
-    public async Task<bool> CompareAsync(ClusterShape shape, IReadOnlyList<double>? targets)
+    public async Task<bool> CompareAsync(ClusterShape shape)
     {
         await using ProductionCluster baseline = await ProductionCluster.StartAsync(shape);
         bool isMet = true;
@@ -22,16 +20,8 @@ internal sealed class ProductionComparison(
             PairedRuns runs =
                 await PairedRuns.AlternateAsync(baseline.Saturate(operation), ours.Saturate(operation), pairs, seconds);
             double[] rates = runs.Ratios(static run => run.OperationsPerSecond);
-            FormattableString result =
-                $"{operation} compared with {shape.Name}: throughput {ClusterComparison.Range(rates)}, {runs.Costs}";
-            if (targets?[(int)operation] is { } target)
-            {
-                isMet &= Footprint.Judge(ClusterComparison.Median(rates) >= target, $"{result} (target {target})");
-            }
-            else
-            {
-                Console.WriteLine(FormattableString.Invariant($"      {result}"));
-            }
+            string ratio = ClusterComparison.Range(rates);
+            Console.WriteLine($"      {operation} compared with {shape.Name}: throughput {ratio}, {runs.Costs}");
         }
 
         foreach (FixedLoad load in rateSeconds == 0 ? [] : FixedLoad.All)

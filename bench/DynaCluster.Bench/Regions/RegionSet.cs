@@ -103,8 +103,6 @@ internal sealed class RegionSet : IAsyncDisposable
 
     public long ResidentBytes(int region) => ProcessMeter.ResidentBytes(Running(region).Id);
 
-    public string GrpcOf(int region) => Running(region).Grpc;
-
     public long DiskBytes(int region) => ProcessMeter.FolderBytes(_folders[region].Path);
 
     public async ValueTask DisposeAsync()

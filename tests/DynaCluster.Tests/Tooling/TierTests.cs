@@ -59,7 +59,7 @@ public sealed class TierTests
                 .Select(static listed => listed.Groups[1].Value).Order(),
             benchmarks.Order());
         Repository.AssertNone(
-            benchmarks.Where(static name => !Calls(Commands, $"bench {name}")),
+            benchmarks.Where(static name => !Regex.IsMatch(Commands, $@"(\./dev bench|try_benchmark) {name} ")),
             "Benchmarks that no step of .ci/steps runs");
     }
 

@@ -1,17 +1,11 @@
 using System.Globalization;
-using DynaCluster.Processes;
 
 namespace DynaCluster.Bench.Clusters;
 
-/// <summary>This build's cluster beside another build's, run turn about: what a change costs or saves. Judged is the
-/// servers' CPU for each operation; throughput follows whatever else the machine does.</summary>
-/// <param name="other">The other build's server; null: this build alone, and no verdict.</param>
-internal sealed class BuildComparison(string? other, int groups, int pairs, int seconds)
+/// <summary>Compares the servers' CPU time per operation under two loads, in alternating runs. Throughput is only
+/// reported, because it follows whatever else the machine does.</summary>
+internal sealed class CpuComparison(int pairs, int seconds)
 {
-    private const int Keys = 20_000;
-    private const int ItemBytes = 1024;
-    private const int Connections = 64;
-
     private const int WarmRunsMin = 5;
     private const int WarmRunsMax = 15;
 
@@ -21,78 +15,6 @@ internal sealed class BuildComparison(string? other, int groups, int pairs, int 
     /// <summary>The runtime compiles hot code anew in the background, and a machine under full load leaves it no time:
     /// without pauses the build that was started last looked twice as dear as itself.</summary>
     private static readonly TimeSpan s_compilation = TimeSpan.FromSeconds(2);
-
-    /// <param name="workloads">Of put, get, strong-get (both at the leader), forward (strong, at another node), query
-    /// (ten items) and scan (a hundred), both eventual at any node, and transact (two puts, at their leader).</param>
-    /// <param name="bar">How many times the other's CPU for an operation this build may take.</param>
-    /// <returns>Whether the median of every workload is within the bar.</returns>
-    public async Task<bool> RunAsync(IReadOnlyCollection<string> workloads, double bar)
-    {
-        List<LoadedTrio> trios = [];
-        List<string> missed = [];
-        using TemporaryFolder folder = new();
-        try
-        {
-            foreach (string? build in other is null ? [null] : new[] { other, null })
-            {
-                trios.Add(await LoadedTrio.StartAsync(groups, build));
-                await (workloads.Contains("query")
-                    ? Dataset.LoadAsync(trios[^1].Target, Keys, ItemBytes)
-                    : Dataset.LoadItemsAsync(trios[^1].Target, Keys, ItemBytes));
-                Console.WriteLine($"processes {string.Join(' ', trios[^1].Target.Processes)}");
-            }
-
-            foreach (string workload in workloads)
-            {
-                List<Side> sides = [];
-                foreach (LoadedTrio trio in trios)
-                {
-                    string build = trio == trios[^1] ? "this" : "other";
-                    sides.Add(await SideAsync(trio, build, workload, folder));
-                }
-
-                if (!await CompareAsync(workload, sides, bar))
-                {
-                    missed.Add(workload);
-                }
-            }
-        }
-        finally
-        {
-            foreach (LoadedTrio trio in trios)
-            {
-                await trio.DisposeAsync();
-            }
-        }
-
-        if (other is not null)
-        {
-            string limit = string.Create(CultureInfo.InvariantCulture, $"{bar} x the other build's CPU");
-            Console.WriteLine(missed.Count == 0
-                ? $"pass  all: no workload takes more than {limit}"
-                : $"FAIL  all: more than {limit} for {string.Join(", ", missed)}");
-        }
-
-        return missed.Count == 0;
-    }
-
-    private static async Task<Side> SideAsync(LoadedTrio trio, string build, string workload, TemporaryFolder folder)
-    {
-        Workload load = new(workload == "forward" ? "strong-get" : workload, Connections, Keys, ItemBytes);
-        if (workload is "get" or "strong-get" or "forward" or "transact")
-        {
-            int[][] led = await trio.LedKeysAsync(Keys);
-            int[][] keys = workload == "forward"
-                ? [.. led.Select(own => led.Where(k => k != own).SelectMany(static k => k).ToArray())]
-                : led;
-            load = load with
-            {
-                KeyFiles = await ClusterComparison.WriteKeysAsync(folder.Path, build + workload, keys),
-            };
-        }
-
-        return new Side($"{workload}, {build}", s => Wrk.RunAsync(trio.Target, load, s));
-    }
 
     /// <param name="sides">The baseline, then what is judged.</param>
     public async Task<bool> CompareAsync(string workload, List<Side> sides, double bar)
@@ -106,8 +28,8 @@ internal sealed class BuildComparison(string? other, int groups, int pairs, int 
 
         double[] cpu = [.. costs.Select(static c => c[^1].CpuMicroseconds / c[0].CpuMicroseconds)];
         double[] rates = [.. costs.Select(static c => c[^1].OperationsPerSecond / c[0].OperationsPerSecond)];
-        bool isMet = sides.Count == 1 || ClusterComparison.Median(cpu) <= bar;
-        string verdict = sides.Count == 1 ? "    " : isMet ? "pass" : "FAIL";
+        bool isMet = ClusterComparison.Median(cpu) <= bar;
+        string verdict = isMet ? "pass" : "FAIL";
         double before = ClusterComparison.Median(costs.Select(static c => c[0].CpuMicroseconds));
         double after = ClusterComparison.Median(costs.Select(static c => c[^1].CpuMicroseconds));
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture,

@@ -7,19 +7,19 @@ using DynaCluster.Protocol.Api;
 
 namespace DynaCluster.Bench.Elasticity;
 
-/// <summary>Up to six nodes in three zones. It starts with one data group, which does not split by itself.</summary>
-internal sealed class GrowingCluster : IAsyncDisposable
+/// <summary>Three nodes in three zones. They start with one data group, which does not split by itself.</summary>
+internal sealed class SplitCluster : IAsyncDisposable
 {
     public const string Table = "items";
-    public const int Zones = 3;
+    private const int Zones = 3;
     private const int ItemBytes = 1024;
 
     private readonly AdminClient _admin;
 
-    public GrowingCluster(RunFolder folder)
+    public SplitCluster(RunFolder folder)
     {
-        NodeSetup[] places = [.. Enumerable.Range(0, 2 * Zones).Select(node =>
-            NodeSetup.In(folder, node) with { Zone = $"z{(node % Zones) + 1}", Options = ["--split", "off"] })];
+        NodeSetup[] places = [.. Enumerable.Range(0, Zones).Select(node =>
+            NodeSetup.In(folder, node) with { Zone = $"z{node + 1}", Options = ["--split", "off"] })];
         Nodes = new LocalCluster(places, folder) { Groups = 1 };
         _admin = new AdminClient(places[0].GrpcAddress);
         Operator = new ClusterOperator(_admin, CancellationToken.None) { Patience = TimeSpan.FromMinutes(15) };
@@ -36,10 +36,10 @@ internal sealed class GrowingCluster : IAsyncDisposable
     public DynaClient Connect() => new(Nodes.Places[0].GrpcAddress);
 
     /// <summary>Starts one node in each zone.</summary>
-    public async Task StartAsync(int first = 0)
+    public async Task StartAsync()
     {
-        Enumerable.Range(first, Zones).ToList().ForEach(Nodes.Start);
-        await Task.WhenAll(Nodes.Places.Skip(first).Take(Zones).Select(Operator.IdOfAsync));
+        Enumerable.Range(0, Zones).ToList().ForEach(Nodes.Start);
+        await Task.WhenAll(Nodes.Places.Select(Operator.IdOfAsync));
         await Operator.UntilSteadyAsync(Zones);
     }
 
