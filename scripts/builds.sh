@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # How ./dev builds programs and starts them.
 
-oldest_upgradable=a4ba5ae # the first commit whose data directories and clusters can be upgraded
+oldest_upgradable=fe19441a # the oldest commit for rolling upgrades and rollbacks, and the baseline of benchmarks
 
 say() { printf '\n== %s\n' "$*"; }
 
@@ -192,9 +192,9 @@ former_server() {
     say "Building the server of $name" >&2
     mkdir -p artifacts/builds
     source=$(mktemp -d artifacts/builds/source-XXXXXX)
-    git archive "$commit" | tar -x -C "$source" && cp scripts/former.targets "$source/Directory.Build.targets" &&
+    git archive "$commit" | tar -x -C "$source" &&
       SourceRevisionId=$commit compile_former "$source/src/DynaCluster.Server" "$source/built" "$native" >&2 &&
-      mv "$source/built" "$folder" || status=1
+      { [ -d "$folder" ] || mv "$source/built" "$folder"; } || status=1 # another step may have built it meanwhile
     rm -rf "$source"
     [ "$status" -eq 0 ] || return "$status"
   fi

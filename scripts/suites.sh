@@ -45,8 +45,10 @@ Use from outside
   clients             The AWS CLI, SDKs and object mappers of other languages. Needs node, boto3, the AWS CLI
                       and Chromium.
   console             The console in headless Chromium, with screenshots in artifacts/console.
-  upgrade             Rolling upgrades with and without --hold-level, and rollbacks, under load. --from COMMIT selects
-                      the earlier version (a4ba5ae).
+  upgrade             Rolling upgrades from the oldest supported build and rollbacks to it, under load, and the refusal
+                      of an older build. The arguments are xunit options.
+  rollback            One scenario of upgrade: an upgrade with --hold-level is rolled back, repeated and finished.
+  fixtures            Frozen data directories of three nodes, from earlier formats.
   packages            The npm package and the wheel, without a whole release. The argument is the directory of the
                       native programs.
   release             Make a release with the suffix -dev.0, try each part, and run conformance against its server.
@@ -61,7 +63,7 @@ Deployment
   systemd             The Debian package and production.md on hosts with systemd, under load. Needs root and debootstrap.
                       The optional argument is the scenario: life_cycle or move.
   kubernetes          The Kubernetes guide on four machines in namespaces, under load and faults. Needs root, cgroup v1,
-                      apt-get and micromamba. With --former-manifests, it must fail.
+                      apt-get and micromamba.
   monitoring          The alert rules and the dashboard with a real Prometheus. Needs root.
   image               Build both images from the Dockerfile and test containers. Needs a container engine.
   containers          The same, then the compose lab and the pods. With a DIRECTORY, the image takes the programs in it.
@@ -276,11 +278,10 @@ suite_cache() {
   chaos --cache --minutes 0.5 --seed 1
 }
 
-# The cluster that grows is created by a version that could not split.
 suite_elasticity() {
   local server
   simulated_tests elasticity "$@"
-  server=$(former_server e994aff) || return
+  server=$(former_server) || return
   DYNA_FORMER_SERVER=$server cluster_tests -trait Suite=elasticity
 }
 
@@ -320,14 +321,20 @@ suite_console() {
 }
 
 suite_upgrade() {
-  local server
-  case $#:${1:-} in
-    0: | 2:--from) ;;
-    *) echo "usage: ./dev test upgrade [--from COMMIT]" >&2; return 2 ;;
-  esac
-  server=$(former_server "${2:-}") || return
-  DYNA_FORMER_SERVER=$server cluster_tests -trait Suite=upgrade
+  local former refused
+  [ "${1:-}" != --from ] || reject "The suite upgrade always starts from the oldest supported build. Omit --from." test_usage
+  former=$(former_server) && refused=$(former_server 495dab0d) || return
+  DYNA_FORMER_SERVER=$former DYNA_REFUSED_SERVER=$refused cluster_tests -trait Suite=upgrade "$@"
 }
+
+suite_rollback() {
+  local former
+  former=$(former_server) || return
+  DYNA_FORMER_SERVER=$former cluster_tests -trait Suite=upgrade \
+    -method '*An_upgrade_with_hold_level_is_rolled_back_repeated_and_finished*'
+}
+
+suite_fixtures() { cluster_tests -trait Suite=fixtures "$@"; }
 
 suite_packages() {
   local folder status=0 platform=linux-x64
@@ -495,7 +502,7 @@ suite_strong() {
 suite_production() {
   local server
   needs haproxy prometheus systemd-analyze
-  server=$(former_server 940faeec) || return
+  server=$(former_server) || return
   DYNA_FORMER_SERVER=$server cluster_tests -trait Suite=production "$@"
 }
 
@@ -503,7 +510,7 @@ suite_systemd() {
   local image=artifacts/systemd-image former scenario
   needs debootstrap dpkg-deb curl ip artifacts/python/bin/python
   [ "$(id -u)" = 0 ] || { echo "needs root" >&2; return 75; }
-  former=$(former_server --native 495dab0d) || return
+  former=$(former_server --native) || return
   build_native
   if [ ! -d "$image" ]; then
     rm -rf "$image.new"
@@ -533,7 +540,7 @@ suite_kubernetes() {
       for package in *.deb; do dpkg -x "$package" . || exit; done) || { echo "could not download containerd" >&2; return 75; }
     mv "$runtime.new" "$runtime"
   fi
-  former=$(former_server --native 495dab0d) || return
+  former=$(former_server --native) || return
   build_native
   PATH=$runtime/usr/bin:$runtime/usr/sbin:$PATH PYTHONPATH=$PWD/tests/harness unshare --net --mount \
     artifacts/python/bin/python -B tests/kubernetes/cluster/run.py artifacts/native "$former" "$runtime/usr/lib/cni" "$@"

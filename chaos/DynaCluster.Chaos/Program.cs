@@ -20,7 +20,7 @@ Option<int> days = new("--days")
 Option<string> former = new("--former")
 {
     Description = "With --days, the server with which the nodes begin, and from which the run upgrades them. "
-        + "By default, ./dev chaos builds that of an earlier commit.",
+        + "By default, ./dev chaos builds the oldest supported one.",
 };
 Option<int> seed = new("--seed") { Description = "Random seed of the fault schedule.", DefaultValueFactory = _ => 1 };
 Option<string> nemeses = new("--nemeses")

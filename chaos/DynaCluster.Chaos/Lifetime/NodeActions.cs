@@ -16,7 +16,7 @@ internal sealed class NodeActions(Fleet home, Fleet other, Random random)
         new("replace a lost node", ReplaceLostAsync) { FailsRequests = true },
     ];
 
-    /// <summary>A later upgrade goes to the same program. The first one also turns on what the former lacked.</summary>
+    /// <summary>A later upgrade goes to the same program. The first one also turns on further features.</summary>
     private async Task UpgradeAsync()
     {
         foreach (Fleet fleet in new[] { other, home })
