@@ -1,4 +1,3 @@
-using System.IO.Hashing;
 using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Mutants;
 using DynaCluster.Simulation.Nodes;
@@ -50,28 +49,6 @@ public sealed record Scenario(int Seed)
 
     private RegionMutant RegionMutant => RegionMutant.All.GetValueOrDefault(MutantName)
         ?? StrongMutants.All.GetValueOrDefault(MutantName) ?? RegionMutant.None;
-
-    /// <summary>Chooses the nodes, regions and features from the seed.</summary>
-    public static Scenario Explore(int seed)
-    {
-        // Random's first values are almost linear in its seed, so consecutive seeds need a hash.
-        Random random = new(unchecked((int)XxHash3.HashToUInt64([], seed)));
-        (int regions, int nodes) = random.Next(10) switch
-        {
-            0 => (3, 1),
-            1 => (2, 3),
-            2 => (1, 1),
-            3 => (1, 5),
-            _ => (1, 3),
-        };
-        return new Scenario(seed)
-        {
-            Nodes = nodes,
-            Regions = regions,
-            Features = [.. Feature.All.Where(one => (regions == 1 || one.WorksWithRegions)
-                && random.Next(5) < (one == Feature.Scripted ? 1 : 2))],
-        };
-    }
 
     /// <param name="trace">Receives every event of the run.</param>
     public RunReport Run(Action<string>? trace = null)

@@ -11,17 +11,25 @@ public sealed class SimulationCommand
 {
     private const int SeedsDefault = 100;
     private const int SeedsMax = 1_000_000;
+    private const int MinutesMax = 24 * 60;
     private const int UsageError = 2;
 
     private readonly Option<int> _seed =
         new("--seed") { Description = "Run this seed and print its trace. With --seeds, the first seed." };
     private readonly Option<bool> _quiet = new("--quiet") { Description = "With --seed, do not print the trace." };
     private readonly Option<int> _seeds =
-        new("--seeds") { Description = $"Number of consecutive seeds to run. Default: {SeedsDefault}." };
+        new("--seeds") { Description = $"Number of seeds to run. Default: {SeedsDefault}." };
+    private readonly Option<double> _minutes = new("--minutes")
+    {
+        Description = "Instead of --seeds, start seeds for this many minutes, and then wait for those that still run.",
+    };
     private readonly Option<int> _from =
         new("--from") { Description = "First seed to run. Default: 1, or a random seed with --explore." };
-    private readonly Option<bool> _explore =
-        new("--explore") { Description = "Let each seed choose its nodes, regions and features." };
+    private readonly Option<bool> _explore = new("--explore")
+    {
+        Description = "Let each seed choose its kind of run, nodes, regions and features. If you give such options "
+            + "too, only the seeds that choose them run.",
+    };
     private readonly Option<bool> _failed =
         new("--failed") { Description = "Run the command lines in failed-seeds.txt." };
     private readonly Option<int> _jobs =
@@ -65,7 +73,8 @@ public sealed class SimulationCommand
         _nodes.AcceptOnlyFromAmong("1", "3", "5");
         _regions.AcceptOnlyFromAmong("1", "2", "3");
         _mutant.AcceptOnlyFromAmong(MutantNames);
-        Option[] options = [_seed, _quiet, _seeds, _from, _explore, _failed, _jobs, _operations, .. Shape, _mutant];
+        Option[] options =
+            [_seed, _quiet, _seeds, _minutes, _from, _explore, _failed, _jobs, _operations, .. Shape, _mutant];
         Array.ForEach(options, _root.Add);
     }
 
@@ -91,34 +100,43 @@ public sealed class SimulationCommand
     }
 
     /// <exception cref="FormatException">The arguments are invalid.</exception>
-    public IReadOnlyList<Scenario> Parse(string arguments) => Select(Validate(_root.Parse(arguments)));
+    public IReadOnlyList<Scenario> Parse(string arguments) => [.. Select(Validate(_root.Parse(arguments)))];
 
     private int Run(ParseResult parsed, TextWriter output)
     {
-        Scenario[] scenarios = Select(parsed);
+        IEnumerable<Scenario> scenarios = Select(parsed);
+        int firstSeed = scenarios.First().Seed; // also rejects an invalid scenario before the first run
         int jobs = Number(parsed, _jobs, 1, 512) ?? Environment.ProcessorCount;
+        TimeSpan? duration = Duration(parsed);
         if (parsed.GetValue(_explore))
         {
-            output.WriteLine($"The first seed is {scenarios[0].Seed}. To repeat this run: ./dev sim --explore "
-                + $"--from {scenarios[0].Seed} --seeds {scenarios.Length} --operations {scenarios[0].Operations}");
+            string arguments = string.Join(' ', parsed.Tokens.Select(static token => token.Value));
+            output.WriteLine($"The first seed is {firstSeed}. To repeat this run: ./dev sim {arguments}"
+                + (IsGiven(parsed, _seed) || IsGiven(parsed, _from) ? "" : $" --from {firstSeed}"));
         }
 
-        bool traces = IsGiven(parsed, _seed) && !parsed.GetValue(_quiet);
-        return new ScenarioRunner(scenarios, output).Run(jobs, traces) ? 0 : 1;
+        long begun = TimeProvider.System.GetTimestamp();
+        bool HasTime(Scenario _, int index) => index == 0 || TimeProvider.System.GetElapsedTime(begun) < duration;
+        ScenarioRunner runner = duration is null
+            ? new(scenarios, scenarios.Count(), output)
+            : new(scenarios.TakeWhile(HasTime), count: null, output);
+        return runner.Run(jobs, traces: IsGiven(parsed, _seed) && !parsed.GetValue(_quiet)) ? 0 : 1;
     }
 
-    private Scenario[] Select(ParseResult parsed)
+    private IEnumerable<Scenario> Select(ParseResult parsed)
     {
-        Exclude(parsed, _failed, [_seed, _seeds, _from, _explore, .. Shape]);
-        Exclude(parsed, _explore, [_mutant, .. Shape]);
-        Exclude(parsed, _seed, [_from]);
+        bool explores = parsed.GetValue(_explore);
+        Exclude(parsed, _failed, [_seed, _seeds, _minutes, _from, _explore, .. Shape]);
+        Exclude(parsed, _explore, [_mutant]);
+        Exclude(parsed, _minutes, [_seed, _seeds]);
+        Exclude(parsed, _seed, [_from, .. explores ? Shape : []]);
         Exclude(parsed, _clones, [_mutant, .. _features.Values]);
         Exclude(parsed, _strong, [_regions, _clones, .. _features.Values]);
         Exclude(parsed, _elections, [_regions, _clones, _strong, .. _features.Values]);
-        bool explores = parsed.GetValue(_explore);
-        int count = Number(parsed, _seeds, 1, SeedsMax) ?? (IsGiven(parsed, _seed) ? 1 : SeedsDefault);
+        int count = Number(parsed, _seeds, 1, SeedsMax)
+            ?? (IsGiven(parsed, _seed) ? 1 : IsGiven(parsed, _minutes) ? SeedsMax : SeedsDefault);
         int first = Number(parsed, IsGiven(parsed, _seed) ? _seed : _from, int.MinValue, int.MaxValue - count + 1)
-            ?? (explores ? RandomNumberGenerator.GetInt32(1, int.MaxValue - count) : 1);
+            ?? (explores ? RandomNumberGenerator.GetInt32(1, int.MaxValue / 2) : 1);
         int? operations = Number(parsed, _operations, 0, int.MaxValue);
         string mutant = parsed.GetValue(_mutant) ?? "";
         Scenario given = new(first)
@@ -131,17 +149,32 @@ public sealed class SimulationCommand
             IsStrong = parsed.GetValue(_strong) || StrongMutants.All.ContainsKey(mutant),
             Features = [.. Feature.All.Where(feature => parsed.GetValue(_features[feature]))],
         };
+        IEnumerable<int> seeds = Enumerable.InfiniteSequence(first, 1);
         IEnumerable<Scenario> scenarios = parsed.GetValue(_failed)
             ? FailedSeed.ReadAll().Select(static failed => failed.Scenario)
-            : Enumerable.Range(first, count)
-                .Select(seed => explores ? Scenario.Explore(seed) : given with { Seed = seed });
-        return [.. scenarios.Select(scenario => Validate(scenario with
+            : explores ? Exploration.Select(seeds, chosen => Includes(chosen, given, parsed)).Take(count)
+            : seeds.Select(seed => given with { Seed = seed }).Take(count);
+        return scenarios.Select(scenario => Validate(scenario with
         {
             Operations = operations ?? scenario.Operations,
             Regions = Math.Max(scenario.Regions, RegionMutant.All.ContainsKey(mutant) ? 2 : 1),
             MutantName = mutant,
-        }))];
+        }));
     }
+
+    /// <summary>True if a seed has chosen every option that the command line gives.</summary>
+    private bool Includes(Scenario chosen, Scenario given, ParseResult parsed)
+        => (!IsGiven(parsed, _nodes) || chosen.Nodes == given.Nodes)
+            && (!IsGiven(parsed, _regions) || chosen.Regions == given.Regions)
+            && (!given.HasClones || chosen.HasClones)
+            && (!given.HasElections || chosen.HasElections)
+            && (!given.IsStrong || chosen.IsStrong)
+            && given.Features.All(chosen.Features.Contains);
+
+    private TimeSpan? Duration(ParseResult parsed)
+        => !IsGiven(parsed, _minutes) ? null
+            : parsed.GetValue(_minutes) is > 0 and <= MinutesMax and var minutes ? TimeSpan.FromMinutes(minutes)
+            : throw new FormatException($"--minutes must be above 0 and at most {MinutesMax}.");
 
     private static ParseResult Validate(ParseResult parsed)
         => parsed.Errors is [var error, ..] ? throw new FormatException(error.Message) : parsed;

@@ -23,10 +23,22 @@ public sealed class SimulationCommandTests
 
     [Fact(Explicit = true)]
     [Trait("Suite", "properties")]
-    public void Exploring_prints_its_first_seed_and_the_command_that_repeats_the_run()
+    public void Exploring_for_a_time_runs_at_least_one_seed_and_prints_the_command_that_repeats_the_run()
     {
-        const string Arguments = "--explore --from 7 --seeds 1 --operations 4";
-        Assert.StartsWith($"The first seed is 7. To repeat this run: ./dev sim {Arguments}", Run(Arguments).Output);
+        const string Arguments = "--explore --minutes 0.00001 --jobs 1 --elections --nodes 3";
+        string output = Run(Arguments).Output;
+        Assert.Matches($@"^The first seed is (\d+)\. To repeat this run: ./dev sim {Arguments} --from \1\s", output);
+        Assert.Matches(@"\n1 seeds, ", output);
+    }
+
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
+    public void The_output_ends_with_the_commands_that_replay_the_failures()
+    {
+        (int exitCode, string output) = Run("--seeds 2 --mutant never-steps-down");
+        Assert.Equal(1, exitCode);
+        Match last = Regex.Match(output, @"To replay a failure: ./dev sim (.*)\n\d passed, \d failed\s*$");
+        Assert.NotEmpty(Assert.Single(Parse(last.Groups[1].Value)).Run().Findings);
     }
 
     [Fact]
@@ -40,13 +52,37 @@ public sealed class SimulationCommandTests
     [Fact]
     public void Exploring_combines_every_pair_of_features_and_every_size()
     {
-        IReadOnlyList<Scenario> scenarios = Parse("--explore --from 1 --seeds 100");
+        IReadOnlyList<Scenario> scenarios = Parse("--explore --from 1 --seeds 200");
         Assert.Equal([1, 3, 5], scenarios.Select(static one => one.Nodes).Distinct().Order());
         Assert.Equal([1, 2, 3], scenarios.Select(static one => one.Regions).Distinct().Order());
         Assert.Equal(
             Feature.All.Count * Feature.All.Count,
             (from one in scenarios from a in one.Features from b in one.Features select (a, b)).Distinct().Count());
     }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(987_654_321)]
+    public void Any_twenty_explored_seeds_have_every_kind_of_run(int first) => Assert.Equal(
+        [
+            "1", "1 --regions 3", "1 --strong", "3", "3 --clones", "3 --elections", "3 --regions 2",
+            "3 --regions 2 --clones", "5", "5 --clones", "5 --elections",
+        ],
+        Parse($"--explore --from {first} --seeds 20")
+            .Select(static one => Regex.Replace($"{one with { Features = [] }}", @".*--nodes | --operations \d+", ""))
+            .Distinct().Order(StringComparer.Ordinal));
+
+    [Theory]
+    [InlineData("--backups --cache")]
+    [InlineData("--strong")]
+    [InlineData("--clones")]
+    [InlineData("--elections")]
+    [InlineData("--nodes 5")]
+    [InlineData("--regions 2")]
+    public void Exploring_with_options_runs_exactly_the_seeds_that_choose_them(string options) => Assert.Equal(
+        Parse("--explore --from 1 --seeds 500").Select(static one => $"{one}")
+            .Where(line => Regex.Split(options, " (?=--)").All(line.Contains)).Take(10),
+        Parse($"--explore --from 1 --seeds 10 {options}").Select(static one => $"{one}"));
 
     [Theory]
     [InlineData("--seed 1", true)]
@@ -64,7 +100,11 @@ public sealed class SimulationCommandTests
     [InlineData("--nodes 2", "'2'")]
     [InlineData("--mutant none", "reads-once")]
     [InlineData("--failed --cache", "--failed cannot be combined with --cache")]
-    [InlineData("--explore --nodes 1", "--explore cannot be combined with --nodes")]
+    [InlineData("--minutes 0", "--minutes must be above 0")]
+    [InlineData("--minutes NaN", "--minutes must be above 0")]
+    [InlineData("--minutes 1 --seeds 2", "--minutes cannot be combined with --seeds")]
+    [InlineData("--explore --seed 1 --nodes 1", "--seed cannot be combined with --nodes")]
+    [InlineData("--explore --nodes 5 --regions 3", "never chooses these options together")]
     [InlineData("--regions 2 --backups", "--backups works only with one region")]
     [InlineData("--regions 2 --mutant reads-once", "reads-once works only with one region")]
     public void Invalid_arguments_are_rejected(string arguments, string message)
