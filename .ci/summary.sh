@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The end of the driver's output: the slowest tests, the steps, what was skipped, what failed, and the total.
+# The end of the driver's output: the slowest tests, the steps, what was skipped, what failed, the budget and the total.
 # shellcheck disable=SC2154 # .ci/driver sets names, omitted, reused and results
 
 # Prints a line for each test in the xunit reports of the step $1: result, seconds, step, name and message, separated by
@@ -65,6 +65,7 @@ print_summary() {
   { printf %s "$skips"; awk -F '\t' '$1 == "Skip" { print "test " $4 " (" $3 "): " $5 }' <<<"$all_tests"; } | section Skipped
   { printf %s "$failures"; awk -F '\t' '$1 == "Fail" { print "test " $4 " (" $3 "):\n    " $5 }' <<<"$all_tests"; } |
     section Failed
+  print_budget | section "Time budget"
   printf '\n%d skipped\n%d passed, %d failed\n' "$skipped" "$passed" "$failed"
   [ "$failed" -eq 0 ]
 }

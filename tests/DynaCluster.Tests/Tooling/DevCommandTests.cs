@@ -27,5 +27,13 @@ public sealed class DevCommandTests
         Assert.Contains("named no-such-name.\n\nusage: ./dev ", output);
     }
 
+    [Fact]
+    public async Task The_suite_upgrade_rejects_another_commit()
+    {
+        (int exitCode, string output) = await Shell.RunAsync($"'{Repository.Instance.Root}/dev' test upgrade --from x");
+        Assert.Equal(2, exitCode);
+        Assert.Contains("Omit --from.", output);
+    }
+
     private static Task<string> RunAsync(string line) => Shell.MustAsync($"cd '{Repository.Instance.Root}' && {line}");
 }

@@ -5,6 +5,20 @@ namespace DynaCluster.Tests.Tooling;
 /// <summary>.ci/driver, run with steps that each test defines.</summary>
 public sealed class DriverTests : IDisposable
 {
+    private const string NamedSteps = """
+        step ci fast 1 true
+        step check slow 1 true
+        step nightly simulation-cache 1 true
+        step nightly simulation-regions 1 true
+        step nightly mutants-cache 1 true
+        step nightly cache 1 true
+        step nightly chaos-cache 1 true
+        step nightly long 1 true
+        part build fast
+        part 1 slow
+        part 2 long cache
+        """;
+
     private readonly ScratchRepository _repository =
         new(".ci/driver", ".ci/lanes.sh", ".ci/durations.sh", ".ci/summary.sh", "scripts/builds.sh");
 
@@ -84,42 +98,65 @@ public sealed class DriverTests : IDisposable
     [Theory(Explicit = true)]
     [Trait("Suite", "properties")]
     [InlineData("ci", "fast")]
-    [InlineData("check HEAD", "fast renamed untracked")]
-    [InlineData("check HEAD~", "fast committed renamed untracked")]
-    [InlineData("check", "fast committed renamed untracked untouched")]
-    [InlineData("nightly", "fast committed renamed untracked untouched long")]
-    [InlineData("nightly --from untouched", "untouched long")]
+    [InlineData("check", "fast slow")]
+    [InlineData("check long", "fast slow long")]
+    [InlineData("check cache", "fast slow simulation-cache mutants-cache cache chaos-cache")]
+    [InlineData("check mutants-cache regions fast", "fast slow simulation-regions mutants-cache")]
+    [InlineData("nightly --from cache", "cache chaos-cache long")]
     [InlineData("nightly --only long,fast", "fast long")]
     [InlineData("nightly --part build", "fast")]
-    [InlineData("nightly --part 2", "fast renamed long")]
-    public async Task The_tier_and_the_changed_paths_select_the_steps(string arguments, string steps)
+    [InlineData("nightly --part 2", "fast cache long")]
+    public async Task The_tier_and_the_names_select_the_steps(string arguments, string steps)
     {
-        _repository.Write("old/file", "text");
-        await DefineAsync("""
-            step ci fast 1 true
-            step check committed 1 true 'other/*' 'src/*'
-            step check renamed 1 true 'old/*'
-            step check untracked 1 true '*.proto'
-            step check untouched 1 true 'deploy/*'
-            step nightly long 1 true
-            part build fast
-            part 1 committed
-            part 2 long renamed
-            """);
-        _repository.Write("src/deep/file", "");
-        await _repository.CommitAsync();
-        await _repository.RunAsync("git mv old new");
-        _repository.Write("ä b.proto", "");
+        await DefineAsync(NamedSteps);
         Assert.Equal(steps.Split(' '), await StartedAsync(arguments));
     }
 
     [Theory]
-    [InlineData("check no-such-commit")]
+    [InlineData("cach", "")]
+    [InlineData("c.che", "")]
+    [InlineData("HEAD", "./dev check takes no commit. Run it without one")]
+    public async Task An_unknown_name_gets_the_list_of_names(string name, string advice)
+    {
+        await DefineAsync(NamedSteps);
+        (int exitCode, string output) = await _repository.RunAsync($".ci/driver check long {name}");
+        Assert.Equal(2, exitCode);
+        Assert.StartsWith($"There is no feature or step named {name}.\n{advice}", output);
+        Assert.Contains("\n\nFeatures: cache regions\n\nSteps: cache chaos-cache fast long ", output);
+    }
+
+    [Theory]
+    [InlineData(600, 1200, "30 min 0 s without the named steps, within its budget of 30 min 0 s")]
+    [InlineData(600, 1201, "30 min 1 s without the named steps, OVER its budget of 30 min 0 s")]
+    [InlineData(2400, 1000, "56 min 40 s without the named steps, within its budget of 60 min 0 s")]
+    public async Task The_check_reports_its_time_against_a_budget_that_grows_on_slow_machines(
+        int ci, int check, string report)
+    {
+        await DefineAsync("""
+            step ci fast 1 true
+            lane background
+            step check slow 1 true
+            lane foreground
+            step check beside 1 true
+            step nightly long 1 true
+            """);
+        await StartedAsync("check long");
+        (int exitCode, string output) = await _repository.RunAsync($$"""
+            took() { sed -i "s/ [0-9]* / $2 /" artifacts/ci/$1/result; }
+            took fast {{ci}}; took slow {{check}}; took beside 900; took long 9000
+            .ci/driver check long --resume
+            """);
+        Assert.Equal(0, exitCode);
+        Assert.Contains($"The check took {report}. The tier ci took {ci / 60} min 0 s of that.\n", output);
+    }
+
+    [Theory]
+    [InlineData("check --only long")]
     [InlineData("nightly --from no-such-step")]
     [InlineData("nightly --only")]
     [InlineData("nightly --only ,")]
     [InlineData("nightly --only fast --only fast")]
-    [InlineData("ci HEAD")]
+    [InlineData("ci fast")]
     [InlineData("ci --part 1")]
     [InlineData("nightly --part 4")]
     [InlineData("nightly --part 1 --only fast")]
@@ -129,23 +166,6 @@ public sealed class DriverTests : IDisposable
         (int exitCode, string output) = await _repository.RunAsync($".ci/driver {arguments}");
         Assert.Equal(2, exitCode);
         Assert.DoesNotContain("==== fast", output);
-    }
-
-    [Fact]
-    public async Task A_changed_command_or_suite_selects_only_its_step()
-    {
-        const string Steps = """
-            step check a 1 ': ./dev test a' 'src/*'
-            step check b 1 ': ./dev test b-b' 'src/*'
-            step check c 1 ': ./dev test c' 'src/*'
-            step check d 1 ': old' 'src/*'
-            """;
-        const string Suites = "suite_a() { same; }\nsuite_b_b() {\n  old\n}\nsuite_c() {\n  same\n}\n# old\n";
-        _repository.Write("scripts/suites.sh", Suites);
-        await DefineAsync(Steps);
-        _repository.Write("scripts/suites.sh", Suites.Replace("old", "new"));
-        _repository.Write(".ci/steps", Steps.Replace("old", "new"));
-        Assert.Equal(["b", "d"], await StartedAsync("check HEAD"));
     }
 
     [Fact]
@@ -231,6 +251,6 @@ public sealed class DriverTests : IDisposable
     private async Task<string[]> StartedAsync(string arguments)
     {
         (_, string output) = await _repository.RunAsync($".ci/driver {arguments}");
-        return [.. Regex.Matches(output, @"==== (\w+): ").Select(static match => match.Groups[1].Value)];
+        return [.. Regex.Matches(output, @"==== (\S+): ").Select(static match => match.Groups[1].Value)];
     }
 }

@@ -12,7 +12,7 @@ public sealed class TierTests
         .Matches(Read("scripts/suites.sh"), @"(?m)^suite_(\w+)\(\) \{(.*\}$|(?s:.*?)^\})")
         .ToDictionary(static match => match.Groups[1].Value.Replace('_', '-'), static match => match.Groups[2].Value);
 
-    /// <summary>The steps without their paths, followed by the bodies of all suites that they reach.</summary>
+    /// <summary>The steps, followed by the bodies of all suites that they reach.</summary>
     private static string Commands { get; } = FindCommands();
 
     [Fact]
@@ -108,23 +108,14 @@ public sealed class TierTests
             select module,
             "Python tests that tests/clients/run does not name");
 
-    /// <summary>Otherwise ./dev check would silently stop running a step after a folder is renamed.</summary>
+    /// <summary>A step without a recorded duration counts once ./dev check --record has run.</summary>
     [Fact]
-    public async Task Every_step_of_the_tier_check_has_paths_and_each_of_them_exists()
+    public async Task The_check_adds_at_most_ten_minutes_to_the_tier_ci()
     {
         ScratchRepository.RequireScripts();
-        Assert.SkipUnless(Path.Exists(Path.Combine(Repository.Instance.Root, ".git")), "needs a git clone");
-        string unmatched = await Shell.MustAsync($$"""
-            cd '{{Repository.Instance.Root}}' && bash -ec '
-              step() {
-                [ "$1" != check ] || [ $# -gt 4 ] || echo "$2 has no paths"
-                git ls-files -co --exclude-standard --error-unmatch -- dev "${@:5}" 2>&1 >/dev/null || echo "in $2"
-              }
-              lane() { :; }
-              part() { :; }
-              source .ci/steps'
-            """);
-        Assert.Equal("", unmatched);
+        Assert.Matches(
+            "add (at least )?([1-9]|10) minutes to the tier ci",
+            await Shell.MustAsync($"'{Repository.Instance.Root}/dev' check --list 2>&1"));
     }
 
     [Fact]
@@ -147,7 +138,7 @@ public sealed class TierTests
 
     private static string FindCommands()
     {
-        string commands = string.Join('\n', Regex.Matches(Read(".ci/steps"), @"(?m)^step \S+ \S+ \d+ '[^']*'"));
+        string commands = string.Join('\n', Regex.Matches(Read(".ci/steps"), @"(?m)^step [^']*'[^']*'"));
         HashSet<string> reached = [];
         while (Suites.Keys.Except(reached).FirstOrDefault(name => Calls(commands, $"test {name}")) is { } next)
         {

@@ -160,7 +160,7 @@ public sealed class MutantTests
         => AssertFound(NodeForms.Three with { Elastic = new() }, name);
 
     [Theory(Explicit = true)]
-    [Trait("Suite", "elasticity")]
+    [Trait("Suite", "indexes")]
     [InlineData("index-acknowledges-early")]
     [InlineData("index-repeats-do-not-wait")]
     [InlineData("index-transactions-do-not-wait")]

@@ -33,6 +33,7 @@ public sealed class RegionsRunTests
             RegionsRun.Run(3, new RegionForms(2, NodeForms.Real), Operations).Hash);
 
     [Theory(Explicit = true)]
+    [Trait("Suite", "regions")]
     [InlineData("confirms-without-delivery")]
     [InlineData("purges-tombstones-at-once")]
     public void A_mutant_of_what_brings_regions_together_is_found(string mutant)
