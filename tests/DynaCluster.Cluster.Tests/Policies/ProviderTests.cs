@@ -75,7 +75,7 @@ public sealed class ProviderTests : IDisposable
     }
 
     [Fact(Explicit = true)]
-    public async Task HazardI16_A_lost_cluster_is_restored_with_its_providers_and_policy_versions()
+    public async Task A_lost_cluster_is_restored_with_its_providers_and_policy_versions()
     {
         string[] options = [.. _site.Keys("master"), "--archive", _site.At("archive"), "--auth", "on"];
         await using (ServerProcess lost = await _site.StartAsync(options))

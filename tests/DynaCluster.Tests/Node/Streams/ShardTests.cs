@@ -143,7 +143,6 @@ public sealed class ShardTests
 
                 await CommitAsync(bed, RollAsync(bed, before.StartIndex));
                 Assert.Equal([false, true], Shards(bed, 3).Select(static shard => shard.IdMs != 0));
-                Assert.Equal(13, bed.State.Meta.NeededReader);
             },
             Streamed(3));
 

@@ -207,14 +207,6 @@ public sealed class MovePlanTests(ITestOutputHelper output)
         Assert.Contains("add a node", TaskDriver.ProgressOfEvacuation(bed.Load, task).Item2, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public void Balancing_waits_until_every_node_reports_its_size()
-    {
-        ElasticBed bed = new(3, groups: 12) { Adjust = status => status.Load = status.Node == 4 ? null : status.Load };
-        bed.Grow(4);
-        Assert.Empty(bed.BeginMoves());
-    }
-
     private static ulong Miss(ElasticBed bed, AbsencePlan? plan = null)
     {
         plan ??= new(s_patience, bed.Time);

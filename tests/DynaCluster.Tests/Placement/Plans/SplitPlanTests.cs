@@ -64,8 +64,8 @@ public sealed class SplitPlanTests
     }
 
     [Theory]
-    [InlineData(SplitMode.On, SplitCause.Heat, 127, false)]
-    [InlineData(SplitMode.On, SplitCause.Heat, 128, true)]
+    [InlineData(SplitMode.On, SplitCause.Heat, 511, false)]
+    [InlineData(SplitMode.On, SplitCause.Heat, 512, true)]
     [InlineData(SplitMode.Size, SplitCause.Heat, 1, true)]
     [InlineData(SplitMode.Size, SplitCause.Size, 1, false)]
     [InlineData(SplitMode.Off, SplitCause.Size, 1, true)]

@@ -47,6 +47,33 @@ public sealed class RegionsServiceTests : IDisposable
         => Assert.Equal(StatusCode.PermissionDenied, await RefusalOfAsync(region => region.ClusterId = "c3"));
 
     [Fact]
+    public async Task A_region_with_too_old_a_program_is_refused()
+    {
+        RpcException refusal = await Assert.ThrowsAsync<RpcException>(
+            () => new RegionsService(_parts).SyncAsync(new SyncRequest { Region = ReplicationBed.Region }, Token));
+        Assert.Contains("Upgrade this region", refusal.Status.Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_region_with_too_old_a_program_hears_of_no_table_and_its_link_says_why()
+    {
+        RegionLink link = _links.Find(ReplicationBed.There)!;
+        using CancellationTokenSource stop = new();
+        SyncRequest? sent = null;
+        _bed.Other.OnSync = request =>
+        {
+            sent = request;
+            stop.Cancel();
+            return new SyncResponse();
+        };
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(
+            () => new RegionExchange(_bed.Parts, link, _parts.Gossip).RunAsync(stop.Token));
+
+        Assert.Equal((0, LinkHealth.OlderProgram), (sent?.Tables.Count, link.Health.Problem));
+    }
+
+    [Fact]
     public async Task The_answer_tells_of_the_tables_that_this_region_shares()
         => Assert.Equal("things", Assert.Single((await SyncAsync(ReplicationBed.Region)).Tables).Definition.Name);
 
@@ -128,7 +155,7 @@ public sealed class RegionsServiceTests : IDisposable
 
     private Task<SyncResponse> SyncAsync(RegionDefinition region, params TableDefinition[] tables)
     {
-        SyncRequest request = new() { Region = region };
+        SyncRequest request = new() { Region = region, AcceptsPartial = true };
         request.Tables.Add(tables.Select(static table => new GlobalTableNews { Definition = table }));
         return new RegionsService(_parts).SyncAsync(request, Token);
     }

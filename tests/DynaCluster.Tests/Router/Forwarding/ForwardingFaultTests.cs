@@ -25,10 +25,10 @@ public sealed class ForwardingFaultTests
     }
 
     [Fact]
-    public async Task An_older_node_is_skipped()
+    public async Task A_node_without_the_replicator_role_is_skipped()
     {
         await using ForwardingBed bed = new();
-        await bed.StartAsync(OlderAsync, bed.ServeAsync);
+        await bed.StartAsync(UnimplementedAsync, bed.ServeAsync);
         Assert.Equal(200, (await bed.CallAsync("ListTables")).Status);
     }
 
@@ -36,13 +36,13 @@ public sealed class ForwardingFaultTests
     [InlineData(false, "PutItem", 2, "none of its nodes responds")]
     [InlineData(false, "PutItem", Large, "none of its nodes responds")]
     [InlineData(false, "", 2, "<Code>ServiceUnavailable</Code>")]
-    [InlineData(true, "PutItem", 2, "upgrade the region")]
-    [InlineData(true, "PutItem", Large, "upgrade the region")]
-    public async Task An_unreachable_or_older_region_is_unavailable(
-        bool isOlder, string operation, int bytes, string reason)
+    [InlineData(true, "PutItem", 2, "lacks the replicator role")]
+    [InlineData(true, "PutItem", Large, "lacks the replicator role")]
+    public async Task A_region_without_a_reachable_replicator_is_unavailable(
+        bool responds, string operation, int bytes, string reason)
     {
         await using ForwardingBed bed = new();
-        await bed.StartAsync([isOlder ? OlderAsync : null]);
+        await bed.StartAsync([responds ? UnimplementedAsync : null]);
         (int status, string text) = await bed.CallAsync(operation, bytes);
         Assert.Equal(503, status);
         Assert.Contains(reason, text);
@@ -161,7 +161,7 @@ public sealed class ForwardingFaultTests
         Assert.Equal(status, (await bed.SendAsync(request)).Status);
     }
 
-    private static Task OlderAsync(HttpContext call)
+    private static Task UnimplementedAsync(HttpContext call)
     {
         ErrorStatus.Refuse(call.Response, new RpcException(new Status(StatusCode.Unimplemented, "")));
         return Task.CompletedTask;

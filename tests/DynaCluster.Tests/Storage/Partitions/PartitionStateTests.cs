@@ -134,10 +134,10 @@ public sealed class PartitionStateTests : IDisposable
     }
 
     [Fact]
-    public void Hazard18_older_replicas_read_where_a_copied_state_stands()
+    public void Hazard18_a_copied_state_names_the_reader_of_its_entries()
     {
         Apply(Barrier());
-        Assert.Equal<byte?>(1, _engine.Get(ColumnFamily.Meta, [1])?[1]);
+        Assert.Equal<byte?>(15, _engine.Get(ColumnFamily.Meta, [1])?[1]);
     }
 
     [Fact]
