@@ -8,10 +8,11 @@ using StreamRecord = DynaCluster.Protocol.Api.StreamRecord;
 namespace DynaCluster.Cluster.Tests.Upgrades;
 
 /// <summary>What a folder is filled with before another build opens it, half of it flushed, and whether all of that is
-/// there. format-1.zip holds exactly this: what changes here needs a new one.</summary>
+/// there. format-1.zip and the sets in Clusters/ hold exactly this, so what is written must not change.</summary>
 internal sealed class FolderContents(AmazonDynamoDBClient client)
 {
-    private const string Orders = "orders";
+    public const string Orders = "orders";
+
     private const string Types = "types";
     private const string Dropped = "dropped";
     private const string Late = "late";
@@ -24,6 +25,11 @@ internal sealed class FolderContents(AmazonDynamoDBClient client)
 
     /// <summary>The service keeps changes for a day.</summary>
     private static readonly TimeSpan s_changesKept = TimeSpan.FromHours(23);
+
+    /// <summary>The names of the tables that the folder has in addition.</summary>
+    public IReadOnlyList<string> OtherTables { get; init; } = [];
+
+    public IEnumerable<string> Tables => OtherTables.Concat([Late, Orders, Types]).Order(StringComparer.Ordinal);
 
     private static IEnumerable<Dictionary<string, AttributeValue>> ExpectedOrders =>
         from order in Enumerable.Range(0, AllOrders)
@@ -74,7 +80,7 @@ internal sealed class FolderContents(AmazonDynamoDBClient client)
 
     public async Task CheckAsync(DynaClient streams, CancellationToken token)
     {
-        Assert.Equal([Late, Orders, Types], (await client.ListTablesAsync(token)).TableNames);
+        Assert.Equal(Tables, (await client.ListTablesAsync(token)).TableNames);
         Assert.Equal(
             Text([AllTypes(1), AllTypes(2)]),
             Text((await client.ScanAsync(new() { TableName = Types, ConsistentRead = true }, token)).Items));
