@@ -334,7 +334,10 @@ suite_rollback() {
     -method '*An_upgrade_with_hold_level_is_rolled_back_repeated_and_finished*'
 }
 
-suite_fixtures() { cluster_tests -trait Suite=fixtures "$@"; }
+suite_fixtures() {
+  needs cc
+  cluster_tests -trait Suite=fixtures "$@"
+}
 
 suite_packages() {
   local folder status=0 platform=linux-x64

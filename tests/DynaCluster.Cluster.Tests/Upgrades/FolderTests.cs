@@ -141,7 +141,6 @@ public sealed class FolderTests
         Assert.Equal("kept", await RegionPair.ReadAsync(client, "a"));
     }
 
-    /// <summary>The folder stays as an archive beside the former build.</summary>
     [Fact(Explicit = true)]
     [Trait("Suite", "upgrade")]
     public async Task A_folder_of_the_former_build_is_whole_and_is_written_on()
@@ -165,10 +164,6 @@ public sealed class FolderTests
             await second.WaitForExitAsync(TimeSpan.FromSeconds(30));
         }
 
-        string archive = Path.GetDirectoryName(server) + ".zip";
-        File.Delete(archive);
-        await ZipFile.CreateFromDirectoryAsync(
-            folder.Path, archive, CompressionLevel.SmallestSize, includeBaseDirectory: false, Token);
         await OpenAsync(folder.Path);
     }
 
