@@ -42,7 +42,7 @@ public sealed class OlderVersionTests
         await using ServerTrio trio = await ServerTrio.StartAsync(Token, FormerBuild.Refused);
         await StopAllAsync(trio);
         trio.Nodes.Start(0);
-        await UntilLoggedAsync(trio, 0, "Cannot reach the node");
+        await UntilLoggedAsync(trio, 0, "Cannot reach any node that stores the catalog");
 
         trio.Nodes.Start(1, FormerBuild.Refused);
         trio.Nodes.Start(2, FormerBuild.Refused);
@@ -135,8 +135,13 @@ public sealed class OlderVersionTests
     private static Task<ServerTrio> StartRegionAsync(string name) => ServerTrio.StartAsync(
         Token, FormerBuild.Refused, groups: 1, node => node with { Options = ["--region", name] });
 
-    private static Task<bool[]> StopAllAsync(ServerTrio trio)
-        => Task.WhenAll(Enumerable.Range(0, ServerTrio.Count).Select(trio.Nodes.TerminateAsync));
+    /// <summary>Also empties the logs, so that a wait for a line does not find that of the previous run.</summary>
+    private static Task StopAllAsync(ServerTrio trio)
+        => Task.WhenAll(Enumerable.Range(0, ServerTrio.Count).Select(async node =>
+        {
+            Assert.True(await trio.Nodes.TerminateAsync(node));
+            await File.WriteAllTextAsync(trio.Nodes.Places[node].Log, "", Token);
+        }));
 
     private static async Task UpgradeAfterFullStopAsync(ServerTrio trio)
     {
@@ -151,8 +156,8 @@ public sealed class OlderVersionTests
 
     private static Task UntilLoggedAsync(ServerTrio trio, int node, string text) => Eventually.IsSoAsync(
         $"node {node + 1} logs '{text}'",
-        async () => (await File.ReadAllTextAsync(trio.Nodes.Places[node].Log, Token)).Split("Starting DynaCluster")[^1]
-            is var log && log.Contains(text, StringComparison.Ordinal) ? null : log);
+        async () => await File.ReadAllTextAsync(trio.Nodes.Places[node].Log, Token) is var log
+            && log.Contains(text, StringComparison.Ordinal) ? null : log);
 
     /// <summary>Leaves out the lock and the address of the admin port, which every start writes.</summary>
     private static string[] HashStores(string data) =>
