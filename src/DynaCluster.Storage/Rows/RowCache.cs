@@ -60,8 +60,6 @@ public sealed unsafe class RowCache : IDisposable
 
     public long UsedBytes => Volatile.Read(ref _usedBytes);
 
-    public long LimitBytes => Volatile.Read(ref _shardBytesMax) * _shards.Length;
-
     /// <summary>Reads of an item or of a range that the cache has served.</summary>
     public long Hits => _shards.Sum(static shard => shard.Reads.Hits);
 
