@@ -104,7 +104,7 @@ internal sealed class RegionsService(RegionsServiceParts parts)
             AcceptsPartial = true,
         };
         response.Stretch?.HasQuorum &= link.Recorded is not null; // until then, the gateway rejects the caller
-        parts.Gossip.ComposeFor(link, busy, response.Tables, response.OwnedTables);
+        response.Tables.Add(parts.Gossip.ComposeFor(link, busy));
         response.ClockMs = parts.Role.Time.GetUtcNow().ToUnixTimeMilliseconds();
         return response;
     }

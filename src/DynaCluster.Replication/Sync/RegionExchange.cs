@@ -47,7 +47,7 @@ internal sealed class RegionExchange(ReplicatorParts parts, RegionLink link, Reg
             }
 
             (request.IsPartial, request.AcceptsPartial) = (busy is not null, true);
-            gossip.ComposeFor(link, busy, request.Tables, request.OwnedTables);
+            request.Tables.Add(gossip.ComposeFor(link, busy));
             bool mayBePartial = await ExchangeAsync(request, token);
             _exchangedAt = parts.Time.GetTimestamp();
             _passedAt = !mayBePartial ? null : busy is null ? _exchangedAt : _passedAt;

@@ -55,18 +55,13 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
 
     /// <summary>Builds the reports on the tables that the region has, or may believe it has.</summary>
     /// <param name="busy">The tables of a partial report; null for all.</param>
-    /// <param name="owned">Receives those with an owner.</param>
-    public void ComposeFor(
-        RegionLink link, TableEntry[]? busy, ICollection<GlobalTableNews> tables, ICollection<GlobalTableNews> owned)
+    public IEnumerable<GlobalTableNews> ComposeFor(RegionLink link, TableEntry[]? busy)
     {
         CatalogSnapshot catalog = parts.Catalog.Current;
-        foreach (GlobalTableNews news in (busy ?? catalog.GlobalTables.Values)
+        return (busy ?? catalog.GlobalTables.Values)
             .Where(table => Trust.Own is null || table.Definition.Global.Find(link.Id) is not null).Select(Compose)
             .Concat((busy is null ? catalog.AbsentTables : [])
-                .Select(static absent => new GlobalTableNews { Definition = absent })))
-        {
-            (news.Definition.Global.Ownership is null ? tables : owned).Add(news);
-        }
+                .Select(static absent => new GlobalTableNews { Definition = absent }));
     }
 
     /// <summary>Combines this region's report on a table with the latest reports of the others.</summary>
