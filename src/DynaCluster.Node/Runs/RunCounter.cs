@@ -12,10 +12,11 @@ internal sealed class RunCounter(MemberContext member) : BackgroundTask(member.F
 {
     private bool HasPeers => member.Members.Any() || member.Catalog.Current.Regions.Count > 0;
 
-    /// <summary>A router's directory needs no run record, because an older copy of it lacks nothing that matters.
-    /// </summary>
-    private bool KeepsRunRecord
-        => member.Ledger.Current.Own is not null || ((member.Self.Storage || member.Self.Replicator) && HasPeers);
+    /// <summary>An older copy of a router's directory lacks nothing that matters. Nodes that hold a low level keep no
+    /// run records, and other regions would reject them once they have seen one from this region.</summary>
+    private bool KeepsRunRecord => member.Ledger.Current.Own is not null
+        || ((member.Self.Storage || member.Self.Replicator) && HasPeers && (member.Ledger.Current.Others.Count > 0
+            || member.Catalog.Current.Nodes.Values.Reach(FeatureLevels.Lowest)));
 
     public Task CountAsync()
     {

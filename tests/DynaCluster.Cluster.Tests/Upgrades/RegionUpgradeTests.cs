@@ -2,6 +2,7 @@ using Amazon.DynamoDBv2;
 using Amazon.DynamoDBv2.Model;
 using DynaCluster.Client.Admin;
 using DynaCluster.Cluster.Tests.Fixtures;
+using DynaCluster.Cluster.Tests.Replication;
 using DynaCluster.Processes;
 
 namespace DynaCluster.Cluster.Tests.Upgrades;
@@ -45,8 +46,31 @@ public sealed class RegionUpgradeTests
         }
     }
 
-    private static Task<ServerTrio> StartAsync(int region) => ServerTrio.StartAsync(
-        Token, FormerBuild.Server, groups: 1, node => node with { Options = ["--region", s_names[region]] });
+    /// <summary>At level 1, the former version keeps no run records, and rejects their absence once it has seen one.
+    /// </summary>
+    [Fact(Explicit = true)]
+    public async Task A_region_of_level_1_replicates_after_one_node_was_upgraded_and_rolled_back()
+    {
+        await using ServerTrio us = await StartAsync(0, "--hold-level"), eu = await StartAsync(1, "--hold-level");
+        using AmazonDynamoDBClient first = us.CreateClient(), second = eu.CreateClient();
+        using AdminClient admin = new(us.Nodes.Places[0].GrpcAddress);
+        await admin.AddRegionAsync(s_names[1], eu.Nodes.Places.Select(static node => node.GrpcAddress), Token);
+        await RegionPair.ShareTableAsync(first, second, s_names[1]);
+
+        foreach ((string key, string server) in new[] { ("new", ServerBinary.Path), ("back", FormerBuild.Server) })
+        {
+            await RollingUpgradeTests.RestartAsync(us, 2, server);
+            await first.PutItemAsync(RegionPair.Table, RegionPair.Item($"us-{key}", "kept"), Token);
+            await second.PutItemAsync(RegionPair.Table, RegionPair.Item($"eu-{key}", "kept"), Token);
+            await Eventually.IsSoAsync("both writes have arrived", async ()
+                => await RegionPair.ReadAsync(second, $"us-{key}") == "kept"
+                    && await RegionPair.ReadAsync(first, $"eu-{key}") == "kept");
+        }
+    }
+
+    private static Task<ServerTrio> StartAsync(int region, params string[] options) => ServerTrio.StartAsync(
+        Token, FormerBuild.Server, groups: 1,
+        node => node with { Options = ["--region", s_names[region], .. options] });
 
     private static async Task ShareAsync(ServerTrio[] regions, AmazonDynamoDBClient first)
     {

@@ -104,7 +104,7 @@ public sealed class RollingUpgradeTests
             return exitCode == 0 ? null : output;
         });
 
-    private static async Task RestartAsync(ServerTrio trio, int node, string server, params string[] options)
+    internal static async Task RestartAsync(ServerTrio trio, int node, string server, params string[] options)
     {
         Assert.True(await trio.Nodes.TerminateAsync(node), $"node {node + 1} did not stop by itself");
         trio.Nodes.Start(node, server, options);
