@@ -15,7 +15,6 @@ internal sealed class NodeOwner(
     public void NoteIdentified(NodeIdentity identity)
     {
         folder.Complete(identity.DataGroups);
-        folder.RequireReader(FolderManifest.ReaderNeeded);
         site.NoteIdentified(folder.IsNew);
         if (folder.IsNew && identity.Node == DiskNode.FounderId && !keys.IsThrowaway)
         {

@@ -17,8 +17,8 @@ public sealed record FolderManifest(int Format, int MinimumReader, int Groups)
     /// <summary>What this program writes and the newest that it reads.</summary>
     public const int FormatNow = 7;
 
-    /// <summary>The reader of the oldest supported version, which every directory needs once this version has opened
-    /// it.</summary>
+    /// <summary>The reader of the oldest supported version, which every directory needs once this version has served
+    /// from it.</summary>
     public const int ReaderNeeded = 7;
 
     /// <summary>The reader that a directory needs once a feature level has ended rollback. Each level has its own.

@@ -4,13 +4,12 @@ using DynaCluster.Server.Folders;
 
 namespace DynaCluster.Server.Security;
 
-/// <summary>
-/// Makes older versions reject the data directory as soon as this node learns that a feature level has ended rollback.
-/// </summary>
+/// <summary>Makes older versions reject the data directory once the cluster has accepted this node, and whenever a
+/// feature level ends rollback. A node that was refused can still return to its previous version.</summary>
 internal sealed class FolderGuard(CatalogView catalog, DataFolder folder, Action<Exception> failed)
     : BackgroundTask(failed)
 {
-    private int _reader = FolderManifest.ReaderNeeded;
+    private int _reader;
 
     protected override Task ActAsync()
     {

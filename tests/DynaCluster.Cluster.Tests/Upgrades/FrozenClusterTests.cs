@@ -1,9 +1,11 @@
+using DynaCluster.Cluster.Tests.Fixtures;
 using DynaCluster.Model.Encryption;
 using DynaCluster.Node.Cluster;
 using DynaCluster.Node.Salvage;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Processes;
 using DynaCluster.Protocol;
+using DynaCluster.Server.Folders;
 
 namespace DynaCluster.Cluster.Tests.Upgrades;
 
@@ -64,6 +66,25 @@ public sealed class FrozenClusterTests
         await returned.CheckAsync();
         await returned.CheckSettingsAsync();
         await cluster.CheckDigestsAsync();
+    }
+
+    /// <summary>The others may still return with their old version, and the node must then do so too.</summary>
+    [Fact(Explicit = true)]
+    public async Task A_node_keeps_its_manifest_until_the_cluster_has_accepted_it()
+    {
+        await using FrozenCluster cluster = await FrozenCluster.ExtractAsync(FrozenSet.Named("940faeec"));
+        NodeSetup first = cluster.Places[0];
+        string manifest = Path.Combine(first.Data, FolderManifest.FileName);
+        string before = await File.ReadAllTextAsync(manifest, Token);
+
+        Task starting = cluster.StartAsync(0);
+        await Eventually.IsSoAsync("the node waits for the others", async () => File.Exists(first.Log)
+            && await File.ReadAllTextAsync(first.Log, Token) is var log
+            && log.Contains("CatalogUnreachable", StringComparison.Ordinal));
+        Assert.Equal(before, await File.ReadAllTextAsync(manifest, Token));
+
+        await Task.WhenAll(starting, cluster.StartAsync(1));
+        Assert.NotEqual(before, await File.ReadAllTextAsync(manifest, Token));
     }
 
     [Theory(Explicit = true)]
