@@ -69,11 +69,12 @@ public sealed class ClusterClient : IClusterPeer, IDisposable
     public async Task<Greeting> MeetAsync(Greeting own, CancellationToken token)
     {
         Greeting peer = await CallAsync(_node.MeetAsync, own, Limits.MeetingDuration, token);
-        return await IsOlderAsync(peer, token) ? throw new IOException($"it {OlderPrograms.Rejection}") : peer;
+        return await IsOlderAsync(peer, token) is var isOlder && isOlder == false ? peer
+            : throw new IOException(isOlder is null ? "it does not tell its version" : $"it {OlderPrograms.Rejection}");
     }
 
-    /// <summary>Whether the process at this address, which has sent the greeting, is known to be too old.</summary>
-    public async ValueTask<bool> IsOlderAsync(Greeting peer, CancellationToken token)
+    /// <returns>Whether the process at this address, which has sent the greeting, is too old; null: unknown.</returns>
+    public async ValueTask<bool?> IsOlderAsync(Greeting peer, CancellationToken token)
     {
         if (peer is not { ProgramLevel: 0, IsAdmitted: true } || peer.Run == Volatile.Read(ref _supportedRun))
         {
@@ -86,7 +87,7 @@ public sealed class ClusterClient : IClusterPeer, IDisposable
             Volatile.Write(ref _supportedRun, peer.Run);
         }
 
-        return isOlder == true;
+        return isOlder;
     }
 
     /// <returns>Whether the node's program is too old; null if the node does not tell in time.</returns>

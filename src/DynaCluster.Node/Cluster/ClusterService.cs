@@ -20,8 +20,8 @@ internal sealed class ClusterService(ClusterNode node, IHostApplicationLifetime 
     public override async Task<Greeting> Meet(Greeting request, ServerCallContext context)
         => await node.AdmitsAsync(request, context.CancellationToken)
             ? Member.Guard.Exchange.Respond(request)
-            : throw new RpcException(
-                new Status(StatusCode.FailedPrecondition, $"the caller {OlderPrograms.Rejection}"));
+            : throw new RpcException(new Status(
+                StatusCode.FailedPrecondition, $"the caller is unreachable, or {OlderPrograms.Rejection}"));
 
     public override async Task<JoinResponse> Join(JoinRequest request, ServerCallContext context)
     {

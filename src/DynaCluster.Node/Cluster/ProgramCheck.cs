@@ -60,16 +60,16 @@ internal sealed class ProgramCheck(Guid cluster, ClusterClients clients)
         await starting;
     }
 
-    /// <returns>False if the caller of a meeting is too old.</returns>
+    /// <returns>False if the caller of a meeting is too old, or does not tell. It calls again.</returns>
     public async Task<bool> AdmitsAsync(Greeting caller, ILogger events, CancellationToken token)
     {
-        bool isOlder = caller.ClusterId == cluster.ToString("D")
-            && await clients.To(caller.Address).IsOlderAsync(caller, token);
-        if (isOlder && Interlocked.Exchange(ref _loggedRun, caller.Run) != caller.Run)
+        bool? isOlder = caller.ClusterId != cluster.ToString("D") ? false
+            : await clients.To(caller.Address).IsOlderAsync(caller, token);
+        if (isOlder == true && Interlocked.Exchange(ref _loggedRun, caller.Run) != caller.Run)
         {
             events.OlderNodeRejected(caller.Node, FeatureLevels.OldestVersion);
         }
 
-        return !isOlder;
+        return isOlder == false;
     }
 }
