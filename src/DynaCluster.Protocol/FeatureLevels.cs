@@ -24,13 +24,12 @@ public static class FeatureLevels
     public static bool Reach(this IEnumerable<NodeDefinition> nodes, uint level)
         => nodes.All(node => node.Reaches(level));
 
+    /// <summary>The level that all these nodes reach; 0 before the cluster exists.</summary>
+    public static uint Shared(IEnumerable<NodeDefinition> nodes)
+        => nodes.Where(static node => node.State != NodeState.Removed).Min(static node => (uint?)node.Level) ?? 0;
+
     /// <summary>The level that a node announces so that the cluster neither gains nor loses a feature.</summary>
-    /// <param name="nodes">The nodes in the catalog; none before the cluster exists.</param>
-    public static uint OfCluster(IEnumerable<NodeDefinition> nodes) => Math.Clamp(
-        nodes.Where(static node => node.State != NodeState.Removed).Select(static node => node.Level).DefaultIfEmpty()
-            .Min(),
-        Lowest,
-        Supported);
+    public static uint OfCluster(IEnumerable<NodeDefinition> nodes) => Math.Clamp(Shared(nodes), Lowest, Supported);
 
     /// <summary>The features that are unavailable while a node announces this level.</summary>
     public static IEnumerable<string> Above(uint level) => s_features.Skip((int)(Math.Max(level, Lowest) - Lowest));

@@ -50,7 +50,7 @@ public static partial class RegionRules
     private static RegionDefinition? FindStretch(List<RegionDefinition> regions, IEnumerable<string> zones)
         => regions.Where(StretchFacts.IsStretch).MaxBy(one => one.StretchZones.Intersect(zones).Count());
 
-    /// <summary>A region that --hold-level keeps below the lowest level ignores the table (hazard G7).</summary>
+    /// <summary>A region that --hold-level keeps below the lowest level may ignore the table (hazard G7).</summary>
     private static ApiError? CheckLevels(CatalogEdit edit, string[] members)
         => edit.ReadRegions().Where(one => members.Contains(one.Name)).Require(FeatureLevels.Lowest);
 

@@ -8,8 +8,8 @@ namespace DynaCluster.Placement.Rules;
 /// <summary>The rules that vector indexes have in addition to <see cref="IndexRules"/>.</summary>
 public static class VectorIndexRules
 {
-    /// <summary>A region that --hold-level keeps below the lowest level ignores a table with a vector index (hazard
-    /// V5).</summary>
+    /// <summary>A region that --hold-level keeps below the lowest level may ignore a table with a vector index
+    /// (hazard V5).</summary>
     internal static ApiError? CheckRegions(
         List<RegionDefinition> regions, TableDefinition table, UpdateTableChange change)
     {

@@ -21,7 +21,7 @@ internal static class OwnRegion
             ClusterId = catalog.Cluster.ClusterId,
             Account = catalog.Cluster.Account,
             Encrypts = catalog.CanEncrypt(),
-            Level = FeatureLevels.OfCluster(catalog.Nodes.Values),
+            Level = FeatureLevels.Shared(catalog.Nodes.Values),
             StretchZones = { catalog.Cluster.StretchZones },
             Authorities = { trust?.OwnAuthorities ?? [] },
         };

@@ -14,9 +14,9 @@ internal sealed class TokenHandover(ReplicatorParts parts, TableDefinition table
     /// <summary>For each group, the commit time in milliseconds before which all of its tokens are sent.</summary>
     private readonly ConcurrentDictionary<uint, long> _sentBefore = new();
 
-    /// <summary>False if the successor must look tokens up here, because an earlier version has stored one without its
-    /// table.</summary>
-    public bool IsPossible { get; private set; } = true;
+    /// <summary>False if the successor must look tokens up here, because it holds a low level and may not store
+    /// them, or because an earlier version has stored one without its table.</summary>
+    public bool IsPossible { get; private set; } = successor.Level >= FeatureLevels.Lowest;
 
     /// <summary>Stores tokens in the groups that would decide their retries.</summary>
     /// <param name="id">The table's id in this cluster.</param>
