@@ -51,7 +51,7 @@ internal static class CapacityView
     public static IEnumerable<string> Preview(CapacityStatusResponse status, ThroughputMode wanted) =>
     [
         .. Gaps(status),
-        .. status.Mode != ThroughputMode.Off || status.OlderNodes.Count > 0 ? []
+        .. status.Mode != ThroughputMode.Off ? []
             : Excesses(status, showsAll: false).DefaultIfEmpty("No table would have been throttled in the last hour."),
         .. wanted == ThroughputMode.Strict && status.Mode != wanted
             ? ["The partition limits of the mode strict may also throttle hot keys and on-demand tables."]
@@ -68,13 +68,6 @@ internal static class CapacityView
 
     private static IEnumerable<string> Gaps(CapacityStatusResponse status)
     {
-        if (status.OlderNodes.Count > 0)
-        {
-            yield return "Warning: enforcement, auto scaling and usage records are paused. "
-                + $"{Subject("Node", status.OlderNodes)} on an older version or started with --hold-level. Upgrade, or "
-                + "restart without that option.";
-        }
-
         if (status.UnreachableNodes.Count > 0)
         {
             yield return $"Warning: {Subject("node", status.UnreachableNodes)} unreachable, so the latest counts may "

@@ -81,7 +81,7 @@ internal sealed record StatusReport(
             FailedLinks = [.. node.FailedLinks],
             NextStartBlocked = node.NextStartBlocked,
             StoresSetAside = node.StoresSetAside,
-            Level = Math.Max(said.Level, 1),
+            Level = said.Level,
             SilentSince = node.SilentSinceMs > 0
                 ? DateTimeOffset.FromUnixTimeMilliseconds(node.SilentSinceMs)
                 : null,

@@ -145,7 +145,7 @@ public sealed class SnapshotClient : ILogSource, IDisposable
         }
         catch (RpcException)
         {
-            // The node is older or unreachable. Its next periodic verification finds the damage.
+            // The node is unreachable. Its next periodic verification finds the damage.
         }
     }
 

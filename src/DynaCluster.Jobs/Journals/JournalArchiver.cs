@@ -162,8 +162,7 @@ internal sealed class JournalArchiver(JobContext context, ClusterArchive archive
         // The last marker of a full list may still be replaced.
         foreach (JournalMarker next in status.State.Pending.Take(Limits.JournalMarkersMax - 1).Skip(1))
         {
-            if (!status.SpansMarkers || next.Time < end.Time || next.Time > limit
-                || end.Index == status.State.Reset?.Index)
+            if (next.Time < end.Time || next.Time > limit || end.Index == status.State.Reset?.Index)
             {
                 break;
             }

@@ -57,12 +57,10 @@ public sealed class CapacityViewTests
     }
 
     [Theory]
-    [InlineData("are paused. Node 2 is on an older version")]
     [InlineData("nodes 3, 4 are unreachable")]
     [InlineData("group 5 is unreachable")]
-    public void Older_and_unreachable_nodes_are_named(string text) => Assert.Contains(
-        text, Text(new() { OlderNodes = { 2 }, UnreachableNodes = { 3, 4 }, UnreachableGroups = { 5 } }),
-        StringComparison.Ordinal);
+    public void Unreachable_nodes_and_groups_are_named(string text) => Assert.Contains(
+        text, Text(new() { UnreachableNodes = { 3, 4 }, UnreachableGroups = { 5 } }), StringComparison.Ordinal);
 
     [Fact]
     public void A_hot_key_has_its_share_and_leader_and_no_control_characters()
