@@ -14,19 +14,18 @@ public sealed class SplitTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact(Explicit = true)]
-    public async Task HazardE38_E22_A_split_directory_needs_reader_5_and_is_exact_after_kill_9()
+    public async Task HazardE38_E22_A_split_directory_needs_reader_7_and_is_exact_after_kill_9()
     {
         await using ElasticCluster cluster = await ElasticCluster.StartAsync(1);
         int MinimumReader() => (int)JsonNode.Parse(
             File.ReadAllText(Path.Combine(cluster.First.Data, "dynacluster.folder")))!["minimumReader"]!;
         RoundTable table = await RoundTable.CreateAsync(cluster.Sdk);
-        Assert.InRange(MinimumReader(), 1, 4);
 
         uint child = await cluster.Operator.SplitAsync(1);
         await table.CheckAsync();
         await table.WriteDuringAsync(cluster.Operator.SplitAsync(child));
         await cluster.Nodes.KillAsync(0);
-        Assert.Equal(5, MinimumReader());
+        Assert.Equal(7, MinimumReader());
 
         await cluster.StartNodeAsync(0);
         await table.CheckAsync();

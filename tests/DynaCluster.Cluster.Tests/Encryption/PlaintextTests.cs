@@ -83,7 +83,7 @@ public sealed class PlaintextTests : IDisposable
         }
 
         Assert.Equal(before, Listing());
-        Assert.Equal(4, (int)JsonNode.Parse(File.ReadAllText(_site.At("data/dynacluster.folder")))!["minimumReader"]!);
+        Assert.Equal(7, (int)JsonNode.Parse(File.ReadAllText(_site.At("data/dynacluster.folder")))!["minimumReader"]!);
     }
 
     [Fact]

@@ -13,6 +13,7 @@ public sealed class OlderVersionTests
 {
     private const string Remedy = "Finish a rolling upgrade to commit fe19441a first, or stop all nodes";
 
+    private static readonly TimeSpan s_shippingTime = TimeSpan.FromSeconds(3);
     private static readonly string[] s_options = ["--disk-reserve", "0", "--groups", "1"];
     private static readonly string[] s_ports = ["--port=0", "--grpc-port=0", "--node-port=0", "--admin-port=0"];
 
@@ -127,6 +128,8 @@ public sealed class OlderVersionTests
             .Regions[0].Problem.Contains("runs a version older than commit fe19441a", StringComparison.Ordinal));
         await first.PutItemAsync(RegionPair.Table, RegionPair.Item("us", "kept"), Token);
         await second.PutItemAsync(RegionPair.Table, RegionPair.Item("eu", "kept"), Token);
+        await Task.Delay(s_shippingTime, TimeProvider.System, Token);
+        Assert.Equal((null, null), (await RegionPair.ReadAsync(second, "us"), await RegionPair.ReadAsync(first, "eu")));
         await UpgradeAfterFullStopAsync(eu);
         await Eventually.IsSoAsync("both writes have arrived", async () =>
             (await RegionPair.ReadAsync(second, "us"), await RegionPair.ReadAsync(first, "eu")) == ("kept", "kept"));

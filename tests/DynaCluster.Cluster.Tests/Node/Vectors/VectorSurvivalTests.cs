@@ -94,7 +94,7 @@ public sealed class VectorSurvivalTests
         string arn = await backups.BackUpAsync("restored");
         string manifest = Directory.EnumerateFiles(folder.Path, "backup.json", SearchOption.AllDirectories)
             .Single(path => path.Contains(arn.Split('/')[^1], StringComparison.Ordinal));
-        Assert.Matches("\"minimumReader\": ?3", await File.ReadAllTextAsync(manifest, Token));
+        Assert.Matches("\"minimumReader\": ?4", await File.ReadAllTextAsync(manifest, Token));
     }
 
     private static async Task RestoreAsync(BackupClient backups, string arn)
