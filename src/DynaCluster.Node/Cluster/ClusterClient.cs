@@ -28,6 +28,7 @@ public sealed class ClusterClient : IClusterPeer, IDisposable
 
     /// <summary>The last run at this address that a probe has found to be supported.</summary>
     private ulong _supportedRun;
+    private volatile bool _isOlder; // at the last meeting
 
     /// <param name="address">The other node's node port, as host:port.</param>
     public ClusterClient(string address, TimeProvider time, ChannelTls? tls = null, ulong run = 0)
@@ -78,10 +79,11 @@ public sealed class ClusterClient : IClusterPeer, IDisposable
     {
         if (peer is not { ProgramLevel: 0, IsAdmitted: true } || peer.Run == Volatile.Read(ref _supportedRun))
         {
-            return false;
+            return _isOlder = false;
         }
 
         bool? isOlder = await ProbeProgramAsync(Guid.Parse(peer.ClusterId), token);
+        _isOlder = isOlder == true;
         if (isOlder == false)
         {
             Volatile.Write(ref _supportedRun, peer.Run);
@@ -206,8 +208,8 @@ public sealed class ClusterClient : IClusterPeer, IDisposable
         catch (RpcException e) when (!token.IsCancellationRequested)
         {
             throw new IOException(
-                late.IsCancellationRequested
-                    ? $"no response within {timeout.TotalSeconds} s"
+                late.IsCancellationRequested ? $"no response within {timeout.TotalSeconds} s"
+                    : _isOlder ? $"its version is older than {FeatureLevels.OldestVersion}. Start it with this version"
                     : e.Status.DebugException?.GetBaseException().Message ?? ReasonOf(e),
                 e);
         }

@@ -27,7 +27,8 @@ internal sealed class ProgramCheck(Guid cluster, ClusterClients clients)
         {
             if (await clients.To(address).ProbeProgramAsync(cluster, token) == true)
             {
-                throw new FolderRefusedException($"The node at {address} {OlderPrograms.Rejection}.");
+                throw new FolderRefusedException($"The node at {address} {OlderPrograms.Rejection}. For now, start "
+                    + "this node with its previous version. Read docs/how-to/upgrade.md before you stop all nodes.");
             }
         }));
 

@@ -66,6 +66,9 @@ public sealed class OlderVersionTests
         trio.Nodes.Start(2, FormerBuild.Refused);
 
         await UntilLoggedAsync(trio, 0, "cannot return, because its version is older");
+        using AdminClient admin = new(trio.Nodes.Places[0].GrpcAddress);
+        await Eventually.IsSoAsync("the status names the cause", async () => (await admin.StatusAsync(Token)).Nodes
+            .Any(static node => node.Silence.Contains("is older than commit fe19441a", StringComparison.Ordinal)));
         using AmazonDynamoDBClient client = trio.CreateClient(preferred: 0);
         await JointWrites.CheckAsync(client);
         await trio.Nodes.KillAsync(2);
