@@ -5,7 +5,6 @@ using DynaCluster.Node.Salvage;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Processes;
 using DynaCluster.Protocol;
-using DynaCluster.Server.Folders;
 
 namespace DynaCluster.Cluster.Tests.Upgrades;
 
@@ -74,7 +73,7 @@ public sealed class FrozenClusterTests
     {
         await using FrozenCluster cluster = await FrozenCluster.ExtractAsync(FrozenSet.Named("940faeec"));
         NodeSetup first = cluster.Places[0];
-        string manifest = Path.Combine(first.Data, FolderManifest.FileName);
+        string manifest = Path.Combine(first.Data, "dynacluster.folder");
         string before = await File.ReadAllTextAsync(manifest, Token);
 
         Task starting = cluster.StartAsync(0);
