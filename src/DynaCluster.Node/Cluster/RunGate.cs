@@ -1,6 +1,7 @@
 using System.Globalization;
 using DynaCluster.Consensus.Links;
 using DynaCluster.Node.Runs;
+using DynaCluster.Protocol;
 using DynaCluster.Protocol.Channels;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http;
@@ -11,9 +12,9 @@ namespace DynaCluster.Node.Cluster;
 /// met, and almost all calls while the node is held.</summary>
 internal sealed class RunGate(RunGuard guard)
 {
-    private static readonly string s_service = $"/{Protocol.Cluster.Descriptor.FullName}/";
-    private static readonly string s_meet = s_service + "Meet";
-    private static readonly string s_hello = s_service + "Hello";
+    private static readonly string s_meet = $"/{Protocol.Cluster.Descriptor.FullName}/Meet";
+    private static readonly string s_hello = $"/{Protocol.Cluster.Descriptor.FullName}/Hello";
+    private static readonly string[] s_dataServices = [Partitions.Descriptor.FullName, Peers.Descriptor.FullName];
 
     public async Task ServeAsync(HttpContext context, RequestDelegate next)
     {
@@ -35,13 +36,13 @@ internal sealed class RunGate(RunGuard guard)
     private static ulong RunOf(HttpRequest request)
         => ulong.TryParse(request.Headers[RunHeader.Name], CultureInfo.InvariantCulture, out ulong run) ? run : 0;
 
-    /// <summary>A joining node names no run, and needs only the service Cluster.</summary>
+    /// <summary>Joining and the exchange of keyrings name no run. Only older programs omit it for data.</summary>
     private CancellationToken? Accept(HttpRequest request) => (RunOf(request), request.Path.Value ?? "") switch
     {
         (_, var path) when path == s_meet => CancellationToken.None,
         (not 0 and var run, _) => guard.Exchange.Accept(run),
         (_, var path) when path == s_hello => CancellationToken.None,
-        (_, var path) when guard.Exchange.IsAdmitted && path.StartsWith(s_service, StringComparison.Ordinal)
+        (_, var path) when guard.Exchange.IsAdmitted && !path.Split('/').Any(s_dataServices.Contains)
             => CancellationToken.None,
         _ => null,
     };
