@@ -75,7 +75,7 @@ internal static class TableCheck
 
         // A delivery must carry run records that agree with those that the receiver has recorded.
         RegionDefinition caller = new() { Id = member.RegionId, ClusterId = cluster.ToString() };
-        SyncResponse known = await receiver.SyncAsync(new SyncRequest { Region = caller }, token);
+        SyncResponse known = await receiver.SyncAsync(new() { Region = caller, AcceptsPartial = true }, token);
         DeliveryResponse taken = await receiver.DeliverAsync(
             new DeliveryRequest
             {

@@ -91,10 +91,11 @@ public sealed class ProtectedRegionTests
             "on behalf of", (await third.HelloAsync(new() { Region = known, Leaves = true }, Token)).Refusal);
         await Eventually.IsSoAsync("two known", async () => (await admin.RegionStatusAsync(Token)).Regions.Count == 2);
 
-        GlobalTableNews news = (await replica.SyncAsync(new SyncRequest { Region = known }, Token)).Tables[0];
+        SyncRequest request = new() { Region = known, AcceptsPartial = true };
+        GlobalTableNews news = (await replica.SyncAsync(request, Token)).Tables[0];
         GlobalTable table = news.Definition.Global;
         table.Replicas.Insert(0, new TableReplica(table.Replicas[0]) { Region = own.Name, RegionId = own.Id });
-        Assert.Empty((await third.SyncAsync(new SyncRequest { Region = own, Tables = { news } }, Token)).Tables);
+        Assert.Empty((await third.SyncAsync(new(request) { Region = own, Tables = { news } }, Token)).Tables);
         Assert.NotEmpty((await third.ListVersionsAsync(new() { Region = own.Id, Table = table.Id }, Token)).Refusal);
     }
 }
