@@ -14,7 +14,7 @@ internal sealed class RunGate(RunGuard guard)
 {
     private static readonly string s_meet = $"/{Protocol.Cluster.Descriptor.FullName}/Meet";
     private static readonly string s_hello = $"/{Protocol.Cluster.Descriptor.FullName}/Hello";
-    private static readonly string[] s_dataServices = [Partitions.Descriptor.FullName, Peers.Descriptor.FullName];
+    private static readonly string[] s_dataServices = [Partitions.Descriptor.FullName, "dynacluster.v1.Peers"];
 
     public async Task ServeAsync(HttpContext context, RequestDelegate next)
     {
