@@ -46,7 +46,8 @@ internal sealed class ClusterChecks(ClusterFacts facts, TimeProvider time)
             "unchecked-node", $"The node was not checked: {node.Silence.TrimEnd('.')}.",
             (node.Silence.Contains("certificate", StringComparison.Ordinal)
                 ? "Give it the cluster's current certificates; see \"Replace the CA\" in docs/how-to/security.md."
-                : "Start it, or remove it with `dyna node remove`.") + " Then run `dyna doctor` again.")
+                : "Start it with the version of the other nodes, or remove it with `dyna node remove`.")
+            + " Then run `dyna doctor` again.")
         {
             Nodes = [node.Node],
         };
