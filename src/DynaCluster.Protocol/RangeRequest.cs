@@ -16,9 +16,8 @@ public sealed partial class RangeResponse : IGroupAnswer, IDisposable
 {
     private IDisposable? _borrowed;
 
-    /// <summary>Set while the node has read only the first piece of the page: the storage key after which it
-    /// continues, and the bytes of the base items that it has fetched. Not serialized.</summary>
-    public (byte[] After, long FetchedBytes)? Rest { get; set; }
+    /// <summary>Set while the node has read only the first piece of the page. Not serialized.</summary>
+    public PageRest? Rest { get; set; }
 
     /// <inheritdoc cref="GetResponse.IsCached"/>
     public bool IsCached { get; set; }
@@ -31,3 +30,8 @@ public sealed partial class RangeResponse : IGroupAnswer, IDisposable
     /// <summary>Returns the items' memory if it was borrowed. They must not be accessed afterwards.</summary>
     public void Dispose() => Interlocked.Exchange(ref _borrowed, null)?.Dispose();
 }
+
+/// <param name="After">The storage key after which the page continues.</param>
+/// <param name="FetchedBytes">The size of the base items that the first piece has fetched.</param>
+/// <param name="Version">The version of the rows in the first piece; null if it is unknown.</param>
+public sealed record PageRest(byte[] After, long FetchedBytes, (long Owner, long Writes)? Version);

@@ -112,6 +112,13 @@ public static partial class KeyCodec
         return prefix;
     }
 
+    /// <summary>The edge of the items whose entries are in a range of a local index.</summary>
+    /// <returns>Null if the range has several hashes.</returns>
+    public static byte[]? ItemEdgeOf(ReadOnlySpan<byte> low, ReadOnlySpan<byte> high)
+        => low.CommonPrefixLength(high) >= EdgeLength + IndexLength
+            ? [.. low[..TableLength], .. low.Slice(TableLength + IndexLength, HashLength)]
+            : null;
+
     /// <summary>The first base key at or above a hash: the low edge of scans and segments.</summary>
     public static byte[] HashEdge(uint table, ulong hash)
     {

@@ -17,7 +17,8 @@ namespace DynaCluster.Node.Items;
 /// Reads one page of a Query or Scan from an ordered range of items or index entries. The page ends when `limit` items
 /// have been evaluated or their DynamoDB sizes reach the page size limit; the item that crosses it is included. Base
 /// items fetched for index entries are counted separately against the same limit. A long page is read in
-/// two parts, so that the thread which received the request is soon free for point reads.
+/// two parts, so that the thread which received the request is soon free for point reads. A write may move an entry
+/// from one part to the other, or away from its fetched item, so the page is then read again from one snapshot.
 /// </summary>
 [SuppressMessage("Design", "CA1001", Justification = "The caller gets the response, and disposes it.")]
 internal sealed class RangeRead
@@ -40,6 +41,12 @@ internal sealed class RangeRead
     /// <summary>Only the start of a Query enters the row cache. The rest belongs to a walk through a large partition,
     /// which would displace other rows.</summary>
     private bool _fills;
+
+    /// <summary>The version of the page's rows before the first of them was read.</summary>
+    private (long Owner, long Writes)? _version;
+
+    /// <summary>Null in the first piece, which fetches through the row cache.</summary>
+    private IStorageSnapshot? _items;
 
     private RangeRead(PartitionState state, TableSchema schema, RangeRequest request, ItemWriter output)
     {
@@ -72,14 +79,15 @@ internal sealed class RangeRead
 
         using var output = new ItemWriter(Limits.FirstPieceBytes);
         var read = new RangeRead(state, schema, request, output);
-        if (first?.Rest is var (after, fetchedBytes))
+        if (first?.Rest is { } rest)
         {
-            (read._response, read._fetchedBytes, first.Rest) = (first, fetchedBytes, null);
-            read.ReadPiece(after, isFirstPiece: false);
+            (read._response, read._fetchedBytes, read._version) = (first, rest.FetchedBytes, rest.Version);
+            first.Rest = null;
+            read.ReadRest(rest.After);
         }
         else
         {
-            read.ReadPiece(request.After.Span, isFirstPiece: true);
+            read.ReadFirstPiece();
         }
 
         return read._response;
@@ -90,11 +98,99 @@ internal sealed class RangeRead
             ? null
             : schema.GlobalIndexes.FirstOrDefault(index => index.Id == request.Index);
 
-    private void ReadPiece(ReadOnlySpan<byte> after, bool isFirstPiece)
+    /// <summary>Every change of an LSI entry also changes its item, so the items' version covers both.</summary>
+    /// <returns>Null for a Scan, whose rows have no common version.</returns>
+    private (long Owner, long Writes)? ReadVersion()
     {
-        _fills = isFirstPiece && IsQuery && after.IsEmpty;
-        ReadOnlySpan<byte> low = _request.Low.Span;
-        ReadOnlySpan<byte> high = _request.High.Span;
+        if (_fetches)
+        {
+            return KeyCodec.ItemEdgeOf(_request.Low.Span, _request.High.Span) is { } edge
+                ? _state.Rows.VersionOf(ColumnFamily.Items, edge)
+                : null;
+        }
+
+        return IsQuery ? _state.Rows.VersionOf(Family, _request.Low.Span) : null;
+    }
+
+    private bool IsUnchanged() => _version is { } before && ReadVersion() == before;
+
+    private void ReadFirstPiece()
+    {
+        (_fills, _version) = (IsQuery && _request.After.IsEmpty, ReadVersion());
+        if (!TryNarrow(_request.After.Span, out ReadOnlySpan<byte> low, out ReadOnlySpan<byte> high))
+        {
+            return;
+        }
+
+        if (!_fetches || _version is not null)
+        {
+            bool isCached = IsQuery && TryReadCached(low, high);
+            if (!isCached)
+            {
+                using IStorageCursor cursor = Open(low, high, isFirstPiece: true);
+                ReadRows(cursor, isFirstPiece: true);
+            }
+
+            if (IsQuery)
+            {
+                _state.Rows.CountPage(low, isCached);
+            }
+        }
+
+        if (_fetches && !IsUnchanged())
+        {
+            _response = new RangeResponse { Rest = new PageRest([], FetchedBytes: 0, Version: null) };
+        }
+        else if (_output.Length > 0 && IsQuery && _response.Rest is null)
+        {
+            // A new array for each page would displace the processor's caches.
+            PooledValue items = new(_output.Written);
+            _response.Items = UnsafeByteOperations.UnsafeWrap(items.Memory);
+            _response.Borrow(items);
+        }
+        else
+        {
+            AppendOutput();
+        }
+    }
+
+    private void ReadRest(ReadOnlySpan<byte> after)
+    {
+        // An item never moves within its table, and a Scan's page comes from several groups anyway.
+        bool isTableScan = _request.Index == 0 && !IsQuery;
+        if (!(isTableScan || IsUnchanged()) || !TryReadFrom(after, needsSameVersion: !isTableScan))
+        {
+            (_response, _fetchedBytes) = (new RangeResponse(), 0);
+            TryReadFrom(_request.After.Span, needsSameVersion: false);
+        }
+
+        AppendOutput();
+    }
+
+    /// <returns>False if the cursor may show another state than the first piece. Nothing has been read then.</returns>
+    private bool TryReadFrom(ReadOnlySpan<byte> after, bool needsSameVersion)
+    {
+        if (!TryNarrow(after, out ReadOnlySpan<byte> low, out ReadOnlySpan<byte> high))
+        {
+            return true;
+        }
+
+        using IStorageCursor cursor = Open(low, high, isFirstPiece: false);
+        using IStorageSnapshot? items = _items;
+        if (needsSameVersion && !IsUnchanged())
+        {
+            return false;
+        }
+
+        ReadRows(cursor, isFirstPiece: false);
+        return true;
+    }
+
+    /// <returns>False if nothing of the requested range follows the key.</returns>
+    private bool TryNarrow(ReadOnlySpan<byte> after, out ReadOnlySpan<byte> low, out ReadOnlySpan<byte> high)
+    {
+        low = _request.Low.Span;
+        high = _request.High.Span;
         if (!after.IsEmpty && _request.Reverse)
         {
             high = after.SequenceCompareTo(high) < 0 ? after : high;
@@ -105,30 +201,12 @@ internal sealed class RangeRead
             low = successor;
         }
 
-        if (low.SequenceCompareTo(high) >= 0)
-        {
-            return;
-        }
+        return low.SequenceCompareTo(high) < 0;
+    }
 
-        bool isCached = isFirstPiece && IsQuery && TryReadCached(low, high);
-        if (!isCached)
-        {
-            ReadStored(low, high, isFirstPiece);
-        }
-
-        if (isFirstPiece && IsQuery)
-        {
-            _state.Rows.CountPage(low, isCached);
-        }
-
-        if (_output.Length > 0 && isFirstPiece && IsQuery && _response.Rest is null)
-        {
-            // A new array for each page would displace the processor's caches.
-            PooledValue items = new(_output.Written);
-            _response.Items = UnsafeByteOperations.UnsafeWrap(items.Memory);
-            _response.Borrow(items);
-        }
-        else if (_output.Length > 0)
+    private void AppendOutput()
+    {
+        if (_output.Length > 0)
         {
             byte[] items = GC.AllocateUninitializedArray<byte>(_response.Items.Length + _output.Length);
             _response.Items.Span.CopyTo(items);
@@ -156,16 +234,21 @@ internal sealed class RangeRead
         return !cursor.IsCutShort;
     }
 
-    private void ReadStored(ReadOnlySpan<byte> low, ReadOnlySpan<byte> high, bool isFirstPiece)
+    private IStorageCursor Open(ReadOnlySpan<byte> low, ReadOnlySpan<byte> high, bool isFirstPiece)
     {
         long expected = IsQuery || isFirstPiece ? Math.Min(BytesMax, QueryReadaheadBytes) : BytesMax;
         CursorUse use = CursorUse.ForPage(_request.Limit, expected, !IsQuery) with { SkipsGaps = !low.IsEmpty };
         ReadPool.NoteResultSize(use.ExpectedBytes); // the readahead takes that much for each file
 
-        using IStorageCursor cursor = _fills
+        if (_fetches && !isFirstPiece)
+        {
+            (IStorageCursor entries, _items) = _state.OpenIndex(low, high, _request.Reverse, use);
+            return entries;
+        }
+
+        return _fills
             ? _state.Rows.OpenFilling(Family, low, high, _request.Reverse, use)
             : _state.OpenCursor(Family, low, high, _request.Reverse, use);
-        ReadRows(cursor, isFirstPiece);
     }
 
     private void ReadRows(IStorageCursor cursor, bool isFirstPiece)
@@ -193,7 +276,7 @@ internal sealed class RangeRead
             if (isFirstPiece && (long)_response.ScannedBytes + _fetchedBytes > Limits.FirstPieceBytes
                 && (_request.Limit == 0 || 2L * _response.Scanned < _request.Limit))
             {
-                _response.Rest = (cursor.Key.ToArray(), _fetchedBytes);
+                _response.Rest = new PageRest(cursor.Key.ToArray(), _fetchedBytes, _version);
                 break;
             }
         }
@@ -211,11 +294,15 @@ internal sealed class RangeRead
         }
 
         // Pooled, as for GetItem: one page fetches up to a megabyte of items.
-        using PooledValue? found = _state.Rows.Read(ItemExtracts.StorageKey(_schema, stored), _fills);
-        MapView item = found is null ? default : ChargeAndCheckBaseItem(found.Memory.Span);
-        if (item.Count > 0)
+        byte[] key = ItemExtracts.StorageKey(_schema, stored);
+        using PooledValue? found =
+            _items is null ? _state.Rows.Read(key, _fills) : _items.Read(ColumnFamily.Items, key);
+        if (found is not null && ItemHeader.ItemOf(found.Memory.Span) is { IsEmpty: false } item)
         {
-            Add(item);
+            int fetched = ItemHeader.Read(found.Memory.Span).Size;
+            _fetchedBytes += fetched;
+            _response.FetchUnits += Math.Max(1, (fetched + ReadUnitBytes - 1) / ReadUnitBytes);
+            Add(new MapView(item));
         }
     }
 
@@ -242,25 +329,6 @@ internal sealed class RangeRead
             ProjectionEvaluator.Project(_request.Projection.Span, item, _output);
         }
     }
-
-    /// <summary>
-    /// Returns the base item of an index entry, and charges read units for its size. The result is empty if the item
-    /// has left the range since the cursor was opened.
-    /// </summary>
-    private MapView ChargeAndCheckBaseItem(ReadOnlySpan<byte> stored)
-    {
-        int size = ItemHeader.Read(stored).Size;
-        _fetchedBytes += size;
-        _response.FetchUnits += Math.Max(1, (size + ReadUnitBytes - 1) / ReadUnitBytes);
-        MapView item = new(ItemHeader.ItemOf(stored));
-        return IsInRange(item) ? item : default;
-    }
-
-    /// <summary>Whether an item, which may be newer than its index entry, is still in the requested range.</summary>
-    private bool IsInRange(MapView item)
-        => _index is { } index && ItemExtracts.StorageKey(_schema, index, item) is { } key
-            && key.AsSpan().SequenceCompareTo(_request.Low.Span) >= 0
-            && key.AsSpan().SequenceCompareTo(_request.High.Span) < 0;
 
     /// <summary>The key attributes of the table and of the index.</summary>
     private byte[] KeyOf(MapView item)

@@ -50,6 +50,9 @@ public interface IStorageEngine : IDisposable
     IStorageCursor OpenCursor(
         ColumnFamily family, ReadOnlySpan<byte> low, ReadOnlySpan<byte> high, bool reverse, CursorUse use = default);
 
+    /// <summary>Keeps the present state for point reads, which may wait for the disk.</summary>
+    IStorageSnapshot OpenSnapshot();
+
     /// <summary>Blocks until everything written so far is durable.</summary>
     void Flush();
 
@@ -124,6 +127,13 @@ public interface IStorageCursor : IDisposable
     ReadOnlySpan<byte> Key { get; }
 
     ReadOnlySpan<byte> Value { get; }
+}
+
+/// <summary>The values of a store at one moment.</summary>
+public interface IStorageSnapshot : IDisposable
+{
+    /// <inheritdoc cref="IStorageEngine.Read"/>
+    PooledValue? Read(ColumnFamily family, ReadOnlySpan<byte> key);
 }
 
 /// <summary>How a cursor will be used, which decides about readahead and caching.</summary>

@@ -131,15 +131,13 @@ public sealed unsafe class RocksEngine : IStorageEngine
     public PooledValue? Read(ColumnFamily family, ReadOnlySpan<byte> key)
     {
         ReadOnlySpan<byte> stored = StoreCipher.Stored(Cipher, family, key);
-        nint pinned = Pin(family, key, stored);
-        if (pinned == 0)
-        {
-            return null;
-        }
+        return CopyPooled(stored, Pin(family, key, stored));
+    }
 
-        PooledValue value = new(LengthOf(pinned));
-        CopyAndRelease(stored, pinned, value.Content);
-        return value;
+    public IStorageSnapshot OpenSnapshot()
+    {
+        ObjectDisposedException.ThrowIf(_disposed, this);
+        return new RocksSnapshot(this);
     }
 
     public byte[]? GetFlushed(ColumnFamily family, ReadOnlySpan<byte> key)
@@ -339,6 +337,14 @@ public sealed unsafe class RocksEngine : IStorageEngine
         return _families[(int)family - 1];
     }
 
+    internal PooledValue? Read(ColumnFamily family, ReadOnlySpan<byte> key, nint options)
+    {
+        ReadOnlySpan<byte> stored = StoreCipher.Stored(Cipher, family, key);
+        nint pinned = Pin(family, stored, options, out nint error);
+        Check(error);
+        return CopyPooled(stored, pinned);
+    }
+
     /// <inheritdoc cref="RocksNative.Check"/>
     internal void Check(nint error)
     {
@@ -384,6 +390,18 @@ public sealed unsafe class RocksEngine : IStorageEngine
         byte[] copy = GC.AllocateUninitializedArray<byte>(LengthOf(pinned));
         CopyAndRelease(storedKey, pinned, copy);
         return copy;
+    }
+
+    private PooledValue? CopyPooled(ReadOnlySpan<byte> storedKey, nint pinned)
+    {
+        if (pinned == 0)
+        {
+            return null;
+        }
+
+        PooledValue value = new(LengthOf(pinned));
+        CopyAndRelease(storedKey, pinned, value.Content);
+        return value;
     }
 
     private int LengthOf(nint pinned)

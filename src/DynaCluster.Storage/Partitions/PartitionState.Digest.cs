@@ -45,6 +45,17 @@ public sealed partial class PartitionState
         }
     }
 
+    /// <summary>Opens a cursor over index entries, and a snapshot with their items, at the same applied index.
+    /// </summary>
+    public (IStorageCursor Entries, IStorageSnapshot Items) OpenIndex(
+        ReadOnlySpan<byte> low, ReadOnlySpan<byte> high, bool reverse, CursorUse use)
+    {
+        lock (_snapshotLock)
+        {
+            return (_engine.OpenCursor(ColumnFamily.LocalIndex, low, high, reverse, use), _engine.OpenSnapshot());
+        }
+    }
+
     /// <summary>Opens a forward cursor, and returns the applied index of the state that it shows.</summary>
     public (IStorageCursor Cursor, long AppliedIndex) OpenCursorWithIndex(StateRange range)
     {

@@ -72,6 +72,19 @@ public sealed unsafe class GroupRows
         return block is null ? null : new CachedCursor(block, low, high, reverse);
     }
 
+    /// <summary>If two calls return the same version, no row with this key's hash has changed between them.</summary>
+    /// <returns>Null if there is no cache, or if such rows are being written.</returns>
+    public (long Owner, long Writes)? VersionOf(ColumnFamily family, ReadOnlySpan<byte> key)
+    {
+        Interlocked.MemoryBarrier(); // earlier reads of the rows must not move behind the read of the version
+        long owner = Volatile.Read(ref _owner);
+        return _cache is not null && owner != NoOwner
+            && _cache.VersionOf(_cache.NameOf(owner, RangeKindOf(family), PartitionOf(key)).Hash) is var writes
+                and not RowCache.Changing
+                ? (owner, writes)
+                : null;
+    }
+
     /// <summary>Counts a page of a Query, unless it has missed the block cache and will be read again.</summary>
     public void CountPage(ReadOnlySpan<byte> low, bool isHit)
     {

@@ -86,6 +86,8 @@ public sealed class MemoryEngine : IStorageEngine
     public PooledValue? Read(ColumnFamily family, ReadOnlySpan<byte> key)
         => Get(family, key) is { } value ? new PooledValue(value) : null;
 
+    public IStorageSnapshot OpenSnapshot() => new KeptState(this, _written);
+
     public StorageBatch CreateBatch() => new MemoryBatch();
 
     public void Write(StorageBatch batch)
@@ -140,6 +142,20 @@ public sealed class MemoryEngine : IStorageEngine
             StoreException failure = new($"Injected fault: {injected}", injected);
             Failing?.Invoke(failure);
             throw failure;
+        }
+    }
+
+    private sealed class KeptState(MemoryEngine engine, MemorySnapshot state) : IStorageSnapshot
+    {
+        public PooledValue? Read(ColumnFamily family, ReadOnlySpan<byte> key)
+        {
+            engine.Fail(family == engine.DamagedFamily ? StoreFault.Damaged : null);
+            return state.Find(family, key) is { } value ? new PooledValue(value) : null;
+        }
+
+        public void Dispose()
+        {
+            // The state is immutable, and the heap frees it.
         }
     }
 }

@@ -130,16 +130,51 @@ public sealed class RangeReadTests
         Assert.Equal((3u, true), (page.Scanned, page.Stopped));
     });
 
-    [Fact]
-    public void An_item_that_left_the_range_behind_its_index_entry_is_not_shown() => Run(bed =>
-    {
-        bed.ChangeBehindIndex(NodeItems.Map(("pk", "a"), ("sk", "2"), ("i", "9")));
-        RangeResponse page = bed.ReadIndex(1, request =>
+    [Theory]
+    [InlineData(1, RangeSelect.All)]
+    [InlineData(2, RangeSelect.Projected)]
+    public void A_page_of_an_index_has_each_item_once_although_entries_move_between_its_pieces(
+        byte index, RangeSelect select) => SequencerBed.RunLeading(
+        async bed =>
         {
-            request.High = bed.IndexKey(NodeItems.Map(("pk", "a"), ("sk", "0"), ("i", "6")));
-            request.Select = RangeSelect.All;
-        });
-        Assert.Equal(["5", "4", "3", "1"], SortKeys(page));
+            bed.Log.CommitsAtOnce = true;
+            Task PutAsync(string sort, string rank) => bed.PutAsync(
+                NodeItems.Map(("pk", "a"), ("sk", sort), ("i", rank), ("text", new string('x', 50_000))));
+            foreach (string key in new[] { "1", "2", "3", "4", "5" })
+            {
+                await PutAsync(key, key);
+            }
+
+            RangeBed pages = new(bed);
+            RangeRequest request = pages.IndexRequest(index, asked => asked.Select = select);
+            RangeResponse first = RangeRead.Read(bed.State, pages.Schema, request);
+            Assert.NotNull(first.Rest);
+            await PutAsync("1", "9");
+            await PutAsync("5", "0");
+
+            Assert.Equal(["5", "2", "3", "4", "1"], SortKeys(RangeRead.Read(bed.State, pages.Schema, request, first)));
+        },
+        Table);
+
+    [Fact]
+    public void Fetched_items_are_as_old_as_their_index_entries() => Run(bed =>
+    {
+        RangeRequest request = bed.IndexRequest(1, asked => asked.Select = RangeSelect.All);
+        RangeResponse first = RangeRead.Read(bed.State, bed.Schema, request);
+        (IStorageCursor entries, IStorageSnapshot items) =
+            bed.State.OpenIndex(request.Low.Span, request.High.Span, reverse: false, default);
+        byte[] newer = NodeItems.Map(("pk", "a"), ("sk", "2"), ("i", "9"));
+        bed.ChangeBehindIndex(newer);
+
+        using (entries)
+        using (items)
+        {
+            using PooledValue? stored = items.Read(ColumnFamily.Items, NodeItems.StorageKey(bed.Definition, newer));
+            new MapView(ItemHeader.ItemOf(stored!.Memory.Span)).TryGet("i"u8, out AttributeView rank);
+            Assert.Equal("4"u8, rank.Bytes);
+        }
+
+        Assert.Equal((0u, true), (first.Count, first.Rest is not null)); // no version vouches for a fetch
     });
 
     [Fact]
@@ -225,6 +260,8 @@ public sealed class RangeReadTests
 
         public TableDefinition Definition => bed.Definition;
 
+        public TableSchema Schema => TableSchemas.From(Definition);
+
         public PartitionState StateWith(RowCache cache) => new(1, bed.Engine, bed.Time, faults: null, cache);
 
         public void Prefetch(byte[] item)
@@ -251,16 +288,25 @@ public sealed class RangeReadTests
         public RangeResponse Read(Action<RangeRequest> change)
         {
             new MapView(NodeItems.Key("a")).TryGet("pk"u8, out AttributeView key);
-            return Read(0, KeyCodec.BasePrefix(Definition.Id, key), RangeSelect.All, change);
+            return ReadPage(Request(0, KeyCodec.BasePrefix(Definition.Id, key), RangeSelect.All, change));
         }
 
         public RangeResponse ReadIndex(byte index, Action<RangeRequest> change)
+            => ReadPage(IndexRequest(index, change));
+
+        public RangeRequest IndexRequest(byte index, Action<RangeRequest> change)
         {
             new MapView(NodeItems.Key("a")).TryGet("pk"u8, out AttributeView key);
-            return Read(index, KeyCodec.IndexPrefix(Definition.Id, index, key), RangeSelect.Projected, change);
+            return Request(index, KeyCodec.IndexPrefix(Definition.Id, index, key), RangeSelect.Projected, change);
         }
 
-        private RangeResponse Read(byte index, byte[] prefix, RangeSelect select, Action<RangeRequest> change)
+        private RangeResponse ReadPage(RangeRequest request)
+        {
+            RangeResponse page = RangeRead.Read(State, Schema, request);
+            return page.Rest is null ? page : RangeRead.Read(State, Schema, request, page);
+        }
+
+        private RangeRequest Request(byte index, byte[] prefix, RangeSelect select, Action<RangeRequest> change)
         {
             var request = new RangeRequest
             {
@@ -271,7 +317,7 @@ public sealed class RangeReadTests
                 Select = select,
             };
             change(request);
-            return RangeRead.Read(State, TableSchemas.From(Definition), request);
+            return request;
         }
     }
 }

@@ -30,9 +30,9 @@ public sealed class LargeReadTests
             High = ByteString.CopyFrom(KeyCodec.TableEnd(bed.Definition.Id)),
         };
         RangeResponse page = RangeRead.Read(bed.State, TableSchemas.From(bed.Definition), scan);
-        Assert.Equal((1u, true), (page.Count, page.Rest.HasValue));
+        Assert.Equal((1u, true), (page.Count, page.Rest is not null));
         AssertWaits(() => RangeRead.Read(bed.State, TableSchemas.From(bed.Definition), scan, page));
-        Assert.Equal((3u, false), (page.Count, page.Rest.HasValue));
+        Assert.Equal((3u, false), (page.Count, page.Rest is not null));
     });
 
     [Fact]
