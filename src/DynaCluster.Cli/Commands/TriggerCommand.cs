@@ -52,8 +52,12 @@ internal sealed class TriggerCommand(CliContext context)
 
     private readonly Option<string?> _name = Arguments.Text(
         "--name", "NAME",
-        "The name of the trigger and of its checkpoint table. Processes with the same name share the shards, so give "
-        + "each handler its own name. Default: TABLE-trigger.");
+        "The name of the trigger and of its checkpoint table. Processes with the same name share the shards, and need "
+        + "the same handler and filter. Default: TABLE-trigger.");
+
+    private readonly Option<bool> _takeOver = Arguments.Flag(
+        "--take-over",
+        "Continue from the checkpoints of another handler or filter with this --name. Its processes stop.");
 
     private readonly Option<TimeSpan?> _timeout = Arguments.Time(
         "--timeout", "s", "The time limit of one invocation or of --wait, up to 900s. Default: 30s.",
@@ -88,7 +92,7 @@ internal sealed class TriggerCommand(CliContext context)
             _table, _function, _url, _exec, _name, _headers, _timeout, _partial, _letterTable, _letterFile, _replay,
             _wait,
         };
-        foreach (Option option in _stream.All.Append(_concurrency))
+        foreach (Option option in _stream.All.Append(_concurrency).Append(_takeOver))
         {
             command.Options.Add(option);
             Arguments.Require(
@@ -187,8 +191,20 @@ internal sealed class TriggerCommand(CliContext context)
             return isComplete ? CliExitCodes.Done : CliExitCodes.Failed;
         }
 
+        HandlerClaim claim = new(trigger, HandlerOf(parsed), settings.Filter, parsed.GetValue(_takeOver));
+        settings = settings with { Consumer = settings.Consumer with { Polling = claim.CheckAsync } };
         await new TriggerRun(client, settings with { AwsOptions = aws.Options }, progress)
             .RunAsync(handler, letters, token);
         return CliExitCodes.Done;
+    }
+
+    /// <summary>Many handlers are called index.handler or run.sh, so without --name their directory tells them apart.
+    /// </summary>
+    private (string Option, string Value) HandlerOf(ParseResult parsed)
+    {
+        string folder = parsed.GetValue(_name) is null ? Directory.GetCurrentDirectory() : "";
+        return parsed.GetValue(_url) is { } url ? (_url.Name, url.AbsoluteUri)
+            : parsed.GetValue(_exec) is { } command ? (_exec.Name, $"{folder}/{command}")
+            : (_function.Name, $"{folder}/{parsed.GetValue(_function)}");
     }
 }

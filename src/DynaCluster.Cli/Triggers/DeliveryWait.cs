@@ -39,7 +39,7 @@ internal sealed class DeliveryWait(DynaClient client, StreamConsumerOptions trig
         LeaseTable checkpoints = new(client, trigger.Application, arn);
         try
         {
-            if (await checkpoints.IsBehindAsync(table.TableId, token))
+            if (await checkpoints.IsBehindAsync(table, token))
             {
                 return false;
             }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using DynaCluster.Cli.Moving;
 using DynaCluster.Protocol.Api;
 
@@ -25,6 +26,12 @@ internal sealed class RecordFilter
     }
 
     public Predicate<JsonElement> Matches { get; }
+
+    /// <summary>The patterns, in a form that does not depend on their order or their white space.</summary>
+    public string Text => string.Join(
+        '\n',
+        _patterns.Select(static one => JsonNode.Parse(one, null, LambdaEvent.Reading)?.ToJsonString())
+            .Order(StringComparer.Ordinal));
 
     /// <summary>Explains each condition that no record of this table can meet.</summary>
     public IEnumerable<string> FindImpossible(TableDescription table)

@@ -14,6 +14,7 @@ internal sealed class LeaseTable(DynaClient client, string table, string streamA
     private const string ShardId = "shard";
     private const string CurrentSuffix = "#current";
     private const string StartSuffix = "#start";
+    private const string HandlerSuffix = "#handler";
 
     public static (string Partition, string Sort) Key => (Stream, ShardId);
 
@@ -38,25 +39,48 @@ internal sealed class LeaseTable(DynaClient client, string table, string streamA
         => await QueryAsync(streamArn, token).Select(LeaseOf)
             .ToDictionaryAsync(static lease => lease.ShardId, StringComparer.Ordinal, token);
 
-    /// <summary>Records this stream as the one that the application reads from its table.</summary>
+    /// <summary>Records this stream as the one that the application reads from the tables with this name.</summary>
     /// <param name="replaces">If false, a stream that is already recorded stays.</param>
     /// <returns>The ARN of the recorded stream.</returns>
-    public async Task<string> EnterAsync(string tableId, bool replaces, CancellationToken token)
+    public async Task<string> EnterAsync(TableDescription source, bool replaces, CancellationToken token)
     {
+        string arn = replaces ? streamArn : await FindCurrentAsync(source, token) ?? streamArn;
         UpdateItemRequest request = new()
         {
             TableName = table,
-            Key = new AttributeMap { [Stream] = tableId + CurrentSuffix, [ShardId] = "all" },
+            Key = new AttributeMap { [Stream] = source.TableArn + CurrentSuffix, [ShardId] = "all" },
             UpdateExpression = replaces ? "SET arn = :arn" : "SET arn = if_not_exists(arn, :arn)",
-            ExpressionAttributeValues = { [":arn"] = streamArn },
+            ExpressionAttributeValues = { [":arn"] = arn },
             ReturnValues = "ALL_NEW",
         };
         return (await client.UpdateItemAsync(request, token)).Attributes["arn"].S;
     }
 
     /// <summary>Whether the application still reads an earlier stream of its table.</summary>
-    public async Task<bool> IsBehindAsync(string tableId, CancellationToken token)
-        => await QueryAsync(tableId + CurrentSuffix, token).AnyAsync(item => item["arn"].S != streamArn, token);
+    public async Task<bool> IsBehindAsync(TableDescription source, CancellationToken token)
+        => (await FindCurrentAsync(source, token) ?? streamArn) != streamArn;
+
+    /// <summary>Records which handler and filter the checkpoints of a table belong to.</summary>
+    /// <param name="replaces">If false, a recorded handler stays.</param>
+    /// <returns>The recorded handler.</returns>
+    public async Task<string> ClaimAsync(string source, string handler, bool replaces, CancellationToken token)
+    {
+        if (!replaces && await QueryAsync(source + HandlerSuffix, token).FirstOrDefaultAsync(token) is { } recorded)
+        {
+            return recorded["handler"].S;
+        }
+
+        UpdateItemRequest request = new()
+        {
+            TableName = table,
+            Key = new AttributeMap { [Stream] = source + HandlerSuffix, [ShardId] = "all" },
+            UpdateExpression = replaces ? "SET #h = :h" : "SET #h = if_not_exists(#h, :h)",
+            ExpressionAttributeNames = { ["#h"] = "handler" },
+            ExpressionAttributeValues = { [":h"] = handler },
+            ReturnValues = "ALL_NEW",
+        };
+        return (await client.UpdateItemAsync(request, token)).Attributes["handler"].S;
+    }
 
     /// <summary>The positions by shard ID at which the application started; empty for a start at the horizon.</summary>
     public async Task<AttributeMap> ReadStartAsync(CancellationToken token)
@@ -134,6 +158,11 @@ internal sealed class LeaseTable(DynaClient client, string table, string streamA
 
     public Task DeleteAsync(ShardLease lease, CancellationToken token)
         => client.DeleteAsync(table, KeyOf(lease), token);
+
+    /// <summary>Older checkpoints have the record under the table's id.</summary>
+    private async Task<string?> FindCurrentAsync(TableDescription source, CancellationToken token)
+        => (await QueryAsync(source.TableArn + CurrentSuffix, token)
+            .Concat(QueryAsync(source.TableId + CurrentSuffix, token)).FirstOrDefaultAsync(token))?["arn"].S;
 
     private async Task<ShardLease?> UpdateAsync(UpdateItemRequest request, CancellationToken token)
     {

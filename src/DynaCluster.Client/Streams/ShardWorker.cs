@@ -76,7 +76,7 @@ internal sealed class ShardWorker(
                 await Task.Delay(TimeSpan.FromTicks(Math.Clamp(left, 0, options.IdlePause.Ticks)), options.Time, token);
             }
         }
-        catch (DynaException failure)
+        catch (DynaException failure) when (failure is not StreamGapException)
         {
             _prefetch = null;
             options.Failed(failure);

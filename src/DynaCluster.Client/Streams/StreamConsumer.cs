@@ -33,8 +33,11 @@ public sealed class StreamConsumer
 
     /// <summary>
     /// Reads the stream until the token is cancelled, or until the stream is disabled and fully read. Call this only
-    /// once. If the application last read an earlier stream of the table, it first reads that one and those since.
+    /// once. If the application last read an earlier stream of the table, or of a deleted table with its name, it first
+    /// reads that one and those since.
     /// </summary>
+    /// <exception cref="StreamGapException">Records have expired unread, and
+    /// <see cref="StreamConsumerOptions.Lost"/> is not set.</exception>
     /// <exception cref="ValidationException">The table has no stream.</exception>
     public async Task RunAsync(CancellationToken token)
     {
@@ -53,7 +56,7 @@ public sealed class StreamConsumer
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(token);
         try
         {
-            string earlier = await RetryAsync(() => leases.EnterAsync(table.TableId, replaces: false, token), token);
+            string earlier = await RetryAsync(() => leases.EnterAsync(table, replaces: false, token), token);
             foreach (string next in earlier == arn ? [] : await RetryAsync(() => ListAsync(earlier, arn, token), token))
             {
                 await FinishEarlierAsync(earlier, ending.Token);
@@ -62,7 +65,7 @@ public sealed class StreamConsumer
                     async () =>
                     {
                         await entered.ProposeStartAsync(new(), token); // a later stream is read from its beginning
-                        return await entered.EnterAsync(table.TableId, replaces: true, token);
+                        return await entered.EnterAsync(table, replaces: true, token);
                     },
                     token);
             }
@@ -148,6 +151,8 @@ public sealed class StreamConsumer
     {
         try
         {
+            await (_options.Polling?.Invoke(leases, token) ?? Task.CompletedTask);
+
             // The leases are read first, so that a lease without a shard is one of an expired shard, not of a new one.
             IReadOnlyDictionary<string, ShardLease> before = await leases.ReadAsync(token);
             if (before.Count == 0 && _leasedStream == arn && _options.IsTrigger)
@@ -172,7 +177,7 @@ public sealed class StreamConsumer
                 leases, before.Values.ExceptBy(stream.Shards.Select(one => one.ShardId), one => one.ShardId), token);
             return stream.StreamStatus == "DISABLED" && readable.Count == 0 && _reading.Count == 0;
         }
-        catch (DynaException failure) when (failure is not ResourceNotFoundException)
+        catch (DynaException failure) when (failure is not (ResourceNotFoundException or StreamGapException))
         {
             _options.Failed(failure);
             return false;

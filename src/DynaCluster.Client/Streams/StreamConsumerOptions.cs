@@ -71,8 +71,13 @@ public sealed record StreamConsumerOptions
     /// </summary>
     public Action<Exception> Failed { get; init; } = static _ => { };
 
-    /// <summary>Called with the shard ID when records of a shard were trimmed before they were read.</summary>
-    public Action<string> Lost { get; init; } = static _ => { };
+    /// <summary>
+    /// Called with the shard ID when records of a shard were trimmed before they were read. The consumer then continues
+    /// with the oldest remaining record. The default ends it with a <see cref="StreamGapException"/> instead.
+    /// </summary>
+    public Action<string> Lost { get; init; } = static shard => throw new StreamGapException(
+        $"Records of {shard} expired before they were read. Rebuild the data that depends on them from a Scan, and set "
+        + "StreamConsumerOptions.Lost to continue with the oldest remaining record.");
 
     /// <summary>
     /// Called after each poll of the shards and leases, with the number of shards that this worker reads. By the first
@@ -85,6 +90,9 @@ public sealed record StreamConsumerOptions
 
     /// <summary>The reads are those of dyna trigger, which usage reports leave out.</summary>
     internal bool IsTrigger { get; init; }
+
+    /// <summary>Runs before each poll of the shards. If it throws, no further lease is taken.</summary>
+    internal Func<LeaseTable, CancellationToken, Task>? Polling { get; init; }
 
     internal string CheckpointTable => Application;
 }

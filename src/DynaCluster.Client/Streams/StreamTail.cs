@@ -76,7 +76,11 @@ internal sealed class StreamTail(DynaClient client, TimeProvider time)
             bool isOpen = shard.EndingSequenceNumber.Length == 0;
             var cursor = new ShardCursor(
                 client, stream.StreamArn, shard.ShardId,
-                start == ShardPosition.Latest && !isOpen ? ShardPosition.End : start);
+                start == ShardPosition.Latest && !isOpen ? ShardPosition.End : start)
+            {
+                Lost = static id => throw new StreamGapException(
+                    $"Records of {id} expired before they were read. Read the stream again to continue without them."),
+            };
             await cursor.OpenAsync(token);
             _cursors.Add(shard.ShardId, cursor);
             isNew = true;

@@ -51,6 +51,25 @@ public sealed class StreamConsumerTests(SharedServer fixture)
     }
 
     [Fact(Explicit = true)]
+    public async Task A_gap_ends_every_consumer_that_has_no_callback_for_it()
+    {
+        CancellationToken token = TestContext.Current.CancellationToken;
+        await fixture.Client.CreateTableAsync(Request(), token);
+        string arn = (await fixture.Client.DescribeTableAsync(Table, token)).LatestStreamArn;
+        StreamConsumerOptions options = new() { Table = Table, Application = Table + "-leases" };
+        await fixture.Client.CreateTableAsync(options.Application, ("stream", "S"), ("shard", "S"), token);
+        await fixture.Client.PutAsync(
+            options.Application,
+            new() { ["stream"] = arn, ["shard"] = "old", ["owner"] = "-", ["counter"] = 9, ["position"] = "1" },
+            token);
+        Task RunAsync() => new StreamConsumer(fixture.Client, options, static (_, _) => Task.CompletedTask)
+            .RunAsync(token).WaitAsync(Eventually.Patience, token);
+
+        await Assert.ThrowsAsync<StreamGapException>(RunAsync);
+        await Assert.ThrowsAsync<StreamGapException>(RunAsync);
+    }
+
+    [Fact(Explicit = true)]
     public async Task Workers_that_start_together_wait_for_the_table_that_one_of_them_makes()
     {
         CancellationToken token = TestContext.Current.CancellationToken;

@@ -109,7 +109,8 @@ public sealed class TriggerCommandTests(SharedServer server) : IAsyncLifetime
         Assert.Equal((0, "1"), (code, Assert.Single(BatchesOf(output))));
         await PutAsync(2);
         await _setup.EndStreamAsync();
-        Assert.Equal(["2"], BatchesOf((await _setup.RunAsync(0, "--exec", "cat")).Output));
+        Assert.Contains("--take-over", (await _setup.RunAsync(1, "--exec", "cat")).Errors);
+        Assert.Equal(["2"], BatchesOf((await _setup.RunAsync(0, "--exec", "cat", "--take-over")).Output));
     }
 
     [Fact(Explicit = true)]
@@ -123,7 +124,38 @@ public sealed class TriggerCommandTests(SharedServer server) : IAsyncLifetime
         await first.WaitForAsync("The handler failed");
         first.Send(Signals.Terminate);
         await first.EndAsync();
-        Assert.Equal(["3"], BatchesOf((await _setup.RunAsync(0, "--exec", "cat")).Output));
+        Assert.Equal(["3"], BatchesOf((await _setup.RunAsync(0, "--exec", "cat", "--take-over")).Output));
+    }
+
+    [Fact(Explicit = true)]
+    public async Task Another_filter_needs_its_own_name_or_stops_the_running_process()
+    {
+        string[] filtered = ["--exec", "cat", "--filter", """{"eventName": ["INSERT"]}"""];
+        DynaProcess first = _setup.Start("--exec", "cat");
+        await first.WaitForAsync("Delivering");
+        Assert.Contains("its own --name", (await _setup.RunAsync(1, filtered)).Errors);
+
+        _setup.Start([.. filtered, "--take-over"]);
+
+        (int code, _, string errors) = await first.EndAsync();
+        Assert.Equal((1, true), (code, errors.Contains("has taken over", StringComparison.Ordinal)));
+    }
+
+    [Fact(Explicit = true)]
+    public async Task A_stopped_trigger_finishes_the_stream_of_a_table_that_was_created_again()
+    {
+        DynaProcess first = _setup.Start("--exec", "cat");
+        await first.WaitForAsync("Delivering");
+        first.Send(Signals.Terminate);
+        await first.EndAsync();
+        await PutAsync(1);
+        await server.Client.DeleteTableAsync(_setup.Table, Token);
+        await Eventually.IsSoAsync(
+            "the name is free", async () => await Record.ExceptionAsync(_setup.CreateTableAsync) is null);
+        await PutAsync(2);
+        await _setup.EndStreamAsync();
+
+        Assert.Equal(["1", "2"], BatchesOf((await _setup.RunAsync(0, "--exec", "cat")).Output));
     }
 
     [Fact(Explicit = true)]
