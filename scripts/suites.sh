@@ -18,6 +18,7 @@ One test project; the arguments are xunit options, such as -class '*.KillTests'
   cluster             Tests with real processes, also the slow ones, except those of the suites below.
   cluster-fast        The part of cluster that dotnet test runs.
   cluster-slow        The rest of cluster.
+  overload            The largest and the longest requests from 100 clients, to a server with 512 MiB. --short sends fewer.
 
 Source code
   format              The whitespace of the C# files. ./dev generate format corrects it.
@@ -144,6 +145,10 @@ suite_cluster_fast() { run_tests DynaCluster.Cluster.Tests "$@"; }
 suite_cluster_slow() { run_tests DynaCluster.Cluster.Tests -explicit only -trait- 'Suite=*' -maxThreads 1.5x "$@"; }
 
 suite_conformance() { run_tests DynaCluster.Conformance.Tests -explicit on "$@"; }
+
+suite_overload() {
+  run_tests DynaCluster.Cluster.Tests -explicit on -trait "Suite=overload$([ "${1:-}" != --short ] || echo -short)"
+}
 
 suite_conformance_slow() { run_tests DynaCluster.Conformance.Tests -explicit only -trait- 'Suite=*' "$@"; }
 
@@ -409,6 +414,7 @@ suite_benchmarks() {
   try_benchmark log "${short[@]}" --rest 1
   try_benchmark changes "${short[@]}"
   try_benchmark consistent-indexes "${short[@]}"
+  try_benchmark tokens --pairs 1 --seconds 1
   try_benchmark trigger --seconds 1
   try_benchmark backfill --items 5000
   try_benchmark vectors "${short[@]}" --sizes 2000

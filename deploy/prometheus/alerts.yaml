@@ -137,7 +137,15 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: 'Stream records older than 24 hours were deleted to free disk space.'
+          summary: 'An operator has discarded stream records.'
+          runbook: docs/runbooks/disk-full.md
+      - alert: DynaClusterChangesBlockWrites
+        expr: 'sum by (job, table, consumer) (dynacluster_changes_blocked_groups) > 0'
+        for: 0m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'Disk space is low, and {{ $labels.table }} keeps changes for the consumer {{ $labels.consumer }}. To give them up, run: dyna changes discard {{ $labels.consumer }}{{ if ne $labels.consumer `journal` }} {{ $labels.table }}{{ end }}'
           runbook: docs/runbooks/disk-full.md
       - alert: DynaClusterRegionLate
         expr: 'max by (job, receiving_region) (dynacluster_replication_lag_seconds) > 60'

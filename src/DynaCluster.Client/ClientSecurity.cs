@@ -6,6 +6,8 @@ namespace DynaCluster.Client;
 /// <summary>A client's credentials and TLS settings. By default, requests are unsigned and sent in plaintext.</summary>
 public sealed record ClientSecurity
 {
+    private readonly string? _region;
+
     /// <summary>
     /// The access key that signs requests. Only requests over TLS or to a loopback address are signed. Other requests
     /// are sent unsigned, and a cluster that requires authentication rejects them.
@@ -19,8 +21,9 @@ public sealed record ClientSecurity
     /// </summary>
     public Func<AccessCredentials>? RenewCredentials { get; init; }
 
-    /// <summary>The cluster's region, which is part of each signature. The default is us-east-1.</summary>
-    public string Region { get; init; } = "us-east-1";
+    /// <summary>The cluster's region, which is part of each signature. If it is not set, the client signs for the
+    /// region of the server, and the property returns us-east-1.</summary>
+    public string Region { get => _region ?? DefaultRegion; init => _region = value; }
 
     /// <summary>
     /// The path of the cluster's CA certificate (ca.crt). If set, the client uses TLS and validates node certificates
@@ -34,11 +37,18 @@ public sealed record ClientSecurity
     /// </summary>
     public bool UsesTls { get; init; }
 
+    /// <summary>The region for a server that does not name its own.</summary>
+    internal string DefaultRegion { get; init; } = "us-east-1";
+
     internal ChannelSettings ApplyTo(ChannelSettings settings, TimeProvider time) => settings with
     {
-        Signing = Credentials is null ? null : new CallSigning(Credentials, Region, time) { Renew = RenewCredentials },
+        Signing = Credentials is null ? null : new CallSigning(Credentials, Region, time)
+        {
+            Renew = RenewCredentials,
+            UsesServerRegion = _region is null,
+        },
         Tls = AuthorityFile is { } file
-            ? new ChannelTls { Trusted = () => Authorities.Read(file), Region = Credentials is null ? null : Region }
+            ? new ChannelTls { Trusted = () => Authorities.Read(file), Region = Credentials is null ? null : _region }
             : UsesTls ? new ChannelTls() : null,
     };
 

@@ -3,8 +3,6 @@ namespace DynaCluster.Model;
 /// <summary>Bounds of the delivery to Kinesis destinations.</summary>
 public static partial class Limits
 {
-    /// <summary>The default limit of the undelivered changes of one table in one group.</summary>
-    public const long KinesisBacklogBytesMax = 1024L * 1024 * 1024;
 
     /// <summary>Every stream accepts a record whose data and partition key have this size. A stream can be configured
     /// for larger ones.</summary>

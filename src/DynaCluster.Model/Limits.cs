@@ -79,6 +79,9 @@ public static partial class Limits
     /// <summary>How long a token prevents a transaction from being applied again.</summary>
     public static readonly TimeSpan TransactionTokenLife = TimeSpan.FromMinutes(10);
 
+    /// <summary>How many cancelled transactions with different items may use one token within its lifetime.</summary>
+    public const int TokenRequestsMax = 16;
+
     /// <summary>The tokens in one message of a table's handover. Each takes at most about 500 bytes.</summary>
     public const int HandedTokensMax = 1000;
 }

@@ -15,7 +15,9 @@ public sealed class BackupVerdicts
     {
         foreach (Job job in verifications.Where(static job => !job.IsActive))
         {
-            if (job.Source?.Backup is { } backup)
+            // A scheduled verification that was only interrupted is repeated.
+            bool isInterrupted = job is { Source.IsScheduled: true, FailureMessage: not "", FailureCode: not Damaged };
+            if (job.Source?.Backup is { } backup && !isInterrupted)
             {
                 _backups[backup] = job;
             }
@@ -38,6 +40,10 @@ public sealed class BackupVerdicts
     public string? FindDamage(Job backup)
         => (backup.Backup?.Full is { } full ? FailureOf(FindLast(full)) : null)
             ?? FailureOf(_backups.GetValueOrDefault(backup.Id));
+
+    /// <summary>Whether verifications have read all files that a backup needs, and none has failed since.</summary>
+    public bool IsIntact(Job backup) => backup.Backup.IsVerified && FindDamage(backup) is null
+        && (backup.Backup.Full is not { } full || FindLast(full) is not null);
 
     private static string? FailureOf(Job? verification)
         => verification?.FailureMessage is { Length: > 0 } message ? message : null;

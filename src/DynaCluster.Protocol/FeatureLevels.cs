@@ -14,8 +14,12 @@ public static class FeatureLevels
     /// <summary>The oldest version that can serve together with this one.</summary>
     public const string OldestVersion = "commit fe19441a";
 
+    /// <summary>A deleted table keeps its recovery history, a deleted replica delivers its writes, transactions
+    /// register their tokens, and a request for another region is rejected.</summary>
+    public const uint Safeguards = 28;
+
     /// <summary>The feature that each level above the lowest adds, ascending.</summary>
-    private static readonly string[] s_features = [];
+    private static readonly string[] s_features = ["safeguards for deletions, tokens and regions"];
 
     /// <summary>The level that this version supports.</summary>
     public static uint Supported => Lowest + (uint)s_features.Length;

@@ -44,6 +44,9 @@ public interface IGroupRequest : IMessage
     /// <summary>Whether the request adds data, and so is rejected unless a quorum has free disk space.</summary>
     bool NeedsRoom => false;
 
+    /// <summary>Whether the request deletes items. That frees no space while the change log keeps them.</summary>
+    bool DeletesItems => false;
+
     /// <summary>The value bytes charged to the request memory budget; 0 if the message is always small.</summary>
     int ValueBytes => 0;
 

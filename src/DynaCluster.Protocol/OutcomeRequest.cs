@@ -10,6 +10,9 @@ public sealed partial class OutcomeRequest : IGroupRequest<OutcomeResponse>
     string IGroupRequest.Name => "outcome";
 
     bool IGroupRequest.IsRepeatable => true;
+
+    /// <summary>Other groups hold locks until they learn an outcome, so only a registration may be shed.</summary>
+    bool IGroupRequest.IsSheddable => HasRegisters;
 }
 
 public sealed partial class OutcomeResponse : IGroupAnswer;

@@ -14,6 +14,8 @@ public sealed partial class ReplicationRequest : IGroupRequest<ReplicationRespon
 
     bool IGroupRequest.NeedsRoom => Batch?.Changes.Any(static change => !change.Item.IsEmpty) == true;
 
+    bool IGroupRequest.DeletesItems => Batch?.Changes.Any(static change => change.Item.IsEmpty) == true;
+
     int IGroupRequest.ValueBytes => CalculateSize();
 }
 

@@ -29,6 +29,9 @@ public sealed partial class TransactRequest : IGroupRequest<TransactResponse>
     bool IGroupRequest.NeedsRoom
         => Step != TransactStep.Look && Actions.Any(static one => one.Kind is WriteKind.Put or WriteKind.Update);
 
+    bool IGroupRequest.DeletesItems
+        => Step != TransactStep.Look && Actions.Any(static one => one.Kind == WriteKind.Delete);
+
     int IGroupRequest.ValueBytes
         => Actions.Sum(static action => action.Item.Length + action.Update.Length + action.Condition.Length);
 }

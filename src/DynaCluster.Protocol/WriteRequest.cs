@@ -15,6 +15,8 @@ public sealed partial class WriteRequest : IGroupRequest<WriteResponse>
 
     bool IGroupRequest.NeedsRoom => Kind != WriteKind.Delete;
 
+    bool IGroupRequest.DeletesItems => Kind == WriteKind.Delete;
+
     int IGroupRequest.ValueBytes => Item.Length + Update.Length + Condition.Length;
 }
 

@@ -33,6 +33,7 @@ public sealed class RegionReplicator : IAsyncDisposable
     private readonly RegionLinks _links;
     private readonly GroupSurvey _survey;
     private readonly Disassociations _disassociations;
+    private readonly ReplicaDeletions _deletions;
     private readonly RegionPump _pump;
     private readonly RegionsServiceParts _service;
     private readonly KeyedTasks<RegionLink> _exchanges;
@@ -48,6 +49,7 @@ public sealed class RegionReplicator : IAsyncDisposable
         _links = new RegionLinks(parts.Connect);
         _survey = new GroupSurvey(parts);
         _disassociations = new Disassociations(parts, _survey, _links);
+        _deletions = new ReplicaDeletions(parts, _survey.Busy);
         _pump = new RegionPump(parts, _links, _survey);
         Metrics = new ReplicationMetrics(() => _pump.Pending());
         _service = new RegionsServiceParts(parts, _links)
@@ -150,6 +152,7 @@ public sealed class RegionReplicator : IAsyncDisposable
         await _survey.PollAsync(table => _service.Gossip.MergeOf(table).PurgeHorizon(), _stop.Token);
         TimeSpan rest = _parts.Time.GetElapsedTime(startedAt) * SurveyRest;
         await _disassociations.EndAsync(_stop.Token);
+        await _deletions.EndAsync(_stop.Token);
         TimeSpan pause = _survey.Busy.IsAnyCreating ? Limits.RegionSyncPauseMin : Limits.RegionSyncPause;
         return rest > pause ? rest : pause;
     });

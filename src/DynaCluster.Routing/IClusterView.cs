@@ -13,6 +13,9 @@ public interface IClusterView
     /// <summary>Null before the cluster is defined.</summary>
     PartitionMap? Map { get; }
 
+    /// <summary>Whether no node can run a version below <see cref="FeatureLevels.Safeguards"/> any more.</summary>
+    bool HasSafeguards { get; }
+
     /// <summary>Whether this node has reached no group's quorum for a while.</summary>
     bool IsIsolated { get; }
 

@@ -95,8 +95,9 @@ for (const hand of HANDS) {
     await user.press('Rewind this window')
     await user.looks('rewind-confirmation')
     assert.deepEqual(await states(name), { created: 'bad', changed: 'bad', [MARKUP]: 'later' })
+    await user.page.getByRole('checkbox', { name: /left alone/ }).check()
     await user.confirm('Rewind 3 items')
-    await user.sees('The rewind is complete.')
+    await user.sees('The rewind has ended, and has left 1 item alone.')
     assert.deepEqual(await states(name), { changed: 'good', deleted: 'good', [MARKUP]: 'later' })
     await user.page.reload()
     await hasRows(grid(user, 'Outcomes'),
@@ -182,8 +183,9 @@ test('editing a time ends the preview, and a global table needs consent', async 
   await user.press('Rewind this window')
   await user.press('Rewind 3 items')
   await user.page.getByRole('checkbox', { name: /another region/ }).check()
+  await user.page.getByRole('checkbox', { name: /left alone/ }).check()
   await user.confirm('Rewind 3 items')
-  assert.deepEqual(begun, [{ tableName: 'global', fromMs: from, toMs: to, allowsGlobal: true }])
+  assert.deepEqual(begun, [{ tableName: 'global', fromMs: from, toMs: to, allowsGlobal: true, allowsPartial: true }])
 })
 
 test("a rewind's progress, delay and failure are shown, and it can be repeated", async (t) => {
@@ -202,10 +204,11 @@ test("a rewind's progress, delay and failure are shown, and it can be repeated",
   await user.looks('rewind-progress')
   Object.assign(job, { phase: 'JOB_PHASE_FAILED', failureMessage: MARKUP })
   await user.sees(`The rewind failed: ${MARKUP}`)
-  assert.equal(await user.page.getByText('The rewind is complete.').count(), 0)
+  assert.equal(await user.page.getByText('The rewind has ended').count(), 0)
   await user.press('Rewind this window')
+  await user.page.getByRole('checkbox', { name: /left alone/ }).check()
   await user.confirm('Rewind 3 items')
-  await user.sees('The rewind is complete.')
+  await user.sees('The rewind has ended, and has left 1 item alone.')
 })
 
 test('a window outside the journal is rejected, and a slow preview gives the command for dyna', async (t) => {

@@ -229,7 +229,26 @@ tests:
         exp_alerts:
           - exp_labels: { job: dynacluster, severity: warning }
             exp_annotations:
-              summary: Stream records older than 24 hours were deleted to free disk space.
+              summary: An operator has discarded stream records.
+              runbook: docs/runbooks/disk-full.md
+
+  - name: a blocked table names its consumer and the command
+    interval: 1m
+    input_series:
+      - series: dynacluster_changes_blocked_groups{job="dynacluster", instance="a", table="t", consumer="kinesis"}
+        values: 0x5 1x10
+    alert_rule_test:
+      - alertname: DynaClusterChangesBlockWrites
+        eval_time: 3m
+        exp_alerts: []
+      - alertname: DynaClusterChangesBlockWrites
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: { job: dynacluster, severity: critical, table: t, consumer: kinesis }
+            exp_annotations:
+              summary: >-
+                Disk space is low, and t keeps changes for the consumer kinesis. To give them up, run: dyna changes
+                discard kinesis t
               runbook: docs/runbooks/disk-full.md
 
   - name: a lagging region fires one alert for all tables

@@ -33,7 +33,18 @@ public readonly record struct ArchiveRecord(ReadOnlyMemory<byte> Key, ReadOnlyMe
         }
     }
 
+    /// <summary>Of a record in a journal file: the write has changed nothing, and the old image only gives the key. The
+    /// log index is stored inverted, so that every reader which does not ask for such records skips them.</summary>
+    public bool IsUnchanged => Index < 0;
+
+    /// <summary>Of a record in a journal file.</summary>
+    public long LogIndex => IsUnchanged ? ~Index : Index;
+
     public int Length => HeaderBytes + Key.Length + Old.Length + New.Length;
+
+    /// <param name="keyed">An encoded map with the item's key attributes.</param>
+    public static ArchiveRecord OfUnchanged(byte[] keyed, long logIndex, ulong time)
+        => new(default, default) { Old = keyed, Index = ~logIndex, Time = time };
 
     /// <summary>Reads the record at the start of the bytes, and points into them.</summary>
     public static ArchiveRecord Read(ReadOnlyMemory<byte> bytes)

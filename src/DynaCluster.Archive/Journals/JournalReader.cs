@@ -32,6 +32,9 @@ public sealed class JournalReader(IObjectStore store, string timeline, TableDefi
     /// <inheritdoc cref="Reading.PointInTime.IndexedBefore"/>
     public ulong IndexedBefore { get; init; }
 
+    /// <inheritdoc cref="Reading.PointInTime.IncludesUnchanged"/>
+    public bool IncludesUnchanged { get; init; }
+
     /// <summary>Returns at least all changes before the time, and all that the copy may contain.</summary>
     /// <param name="skipsBefore">Files that end before this time are not read.</param>
     /// <exception cref="ArchiveDamagedException">The journal does not cover the time exactly.</exception>
@@ -83,6 +86,7 @@ public sealed class JournalReader(IObjectStore store, string timeline, TableDefi
                 ExactTimes = ExactTimes,
                 Index = Index,
                 IndexedBefore = IndexedBefore,
+                IncludesUnchanged = IncludesUnchanged,
             };
             await foreach (ArchiveRecord change in reader.ReadAsync(time, skipsBefore, token))
             {
@@ -182,7 +186,8 @@ public sealed class JournalReader(IObjectStore store, string timeline, TableDefi
 
         // Changes outside these bounds may belong to another generation, with a gap in between.
         return blocks.Length == place.Length
-            ? Blocks.Records(blocks, key).Where(change => change.Index >= range.StartIndex && change.Index < end)
+            ? Blocks.Records(blocks, key).Where(change => IncludesUnchanged || !change.IsUnchanged)
+                .Where(change => change.LogIndex >= range.StartIndex && change.LogIndex < end)
                 .Select(change => AllowsInexact || change.Time < Math.Max(time, name.To.Time + ClockFaults.ResetLead)
                     ? change
                     : throw ClockWasSetBack()) // it is from the future, and no marker shows that

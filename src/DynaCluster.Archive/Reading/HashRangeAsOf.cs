@@ -11,6 +11,8 @@ public sealed class HashRangeAsOf(IReadOnlyList<TableAsOf> parts, ulong low, ulo
     /// <summary>How many items the manifest counts; null if it does not say so for this range and time.</summary>
     public long? ExpectedItems => Whole is { Point: null } whole ? whole.Range.Items : null;
 
+    public bool RefersToFullBackup => parts.Any(static part => part.Full is not null);
+
     private TableAsOf? Whole
         => parts is [var only] && (only.Range.LowHash, only.Range.HighHash) == (low, high) ? only : null;
 
@@ -20,6 +22,15 @@ public sealed class HashRangeAsOf(IReadOnlyList<TableAsOf> parts, ulong low, ulo
         foreach (TableAsOf part in parts)
         {
             await part.CheckAsync(token);
+        }
+    }
+
+    /// <inheritdoc cref="TableAsOf.CheckOwnFilesAsync"/>
+    public async Task CheckOwnFilesAsync(CancellationToken token)
+    {
+        foreach (TableAsOf part in parts)
+        {
+            await part.CheckOwnFilesAsync(token);
         }
     }
 

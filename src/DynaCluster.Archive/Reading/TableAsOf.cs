@@ -40,6 +40,13 @@ public sealed class TableAsOf(IObjectStore store, SortSpace space, string direct
         }
 
         await (Full?.CheckAsync(token) ?? Task.CompletedTask);
+        await CheckOwnFilesAsync(token);
+    }
+
+    /// <summary>Checks the files of the manifest, without the journal and the full backup.</summary>
+    /// <inheritdoc cref="CheckAsync" path="/exception"/>
+    public async Task CheckOwnFilesAsync(CancellationToken token)
+    {
         foreach (ArchiveFile file in range.Files.Concat(range.Corrections))
         {
             await DataFiles.LoadAsync(store, directory, file, token);
@@ -130,11 +137,11 @@ public sealed class TableAsOf(IObjectStore store, SortSpace space, string direct
         WindowChanges window, ReadOnlyMemory<byte> afterKey, [EnumeratorCancellation] CancellationToken token)
     {
         ulong start = window.Start;
-        PointInTime point = RequiredPoint with { ExactTimes = [start, window.End] };
+        PointInTime point = RequiredPoint with { ExactTimes = [start, window.End], IncludesUnchanged = true };
         using ChangeSorter sorter = new(space, WindowChanges.Combine);
         await foreach ((ArchiveRecord change, ulong lateStamp) in ReadKeyedAsync(point, start, afterKey, token))
         {
-            if (change.Time >= start)
+            if (change.IsUnchanged ? window.IsEndedBy(change) : change.Time >= start)
             {
                 sorter.Add(window.Of(change, lateStamp));
             }
@@ -206,6 +213,7 @@ public sealed class TableAsOf(IObjectStore store, SortSpace space, string direct
             ListsFrom = point.ListsFrom,
             Index = point.Index,
             IndexedBefore = point.IndexedBefore,
+            IncludesUnchanged = point.IncludesUnchanged,
         };
 }
 
@@ -229,4 +237,7 @@ public sealed record PointInTime(string Timeline, TableDefinition Table, ulong T
 
     /// <summary>If the time must be exact, the index applies only to the files that end before this time.</summary>
     public ulong IndexedBefore { get; init; }
+
+    /// <summary>Also reads the writes that have changed nothing. See <see cref="ArchiveRecord.IsUnchanged"/>.</summary>
+    public bool IncludesUnchanged { get; init; }
 }

@@ -2,6 +2,7 @@ using System.Net;
 using Amazon;
 using Amazon.Runtime;
 using Amazon.S3;
+using Amazon.S3.Model;
 using DynaCluster.Archive.Aws;
 using DynaCluster.Archive.Stores;
 
@@ -47,6 +48,27 @@ public sealed class S3Connection : IDisposable
 
     /// <param name="archive">This node's archive, if it is in the same store.</param>
     public IBuckets OpenBuckets(S3Location? archive) => new S3Buckets(this, archive);
+
+    /// <summary>The period for which the archive's bucket locks each new file.</summary>
+    /// <returns>0 if the bucket has no default retention, or the store does not tell.</returns>
+    public async Task<int> FindObjectLockDaysAsync(S3Location archive, CancellationToken token)
+    {
+        const int DaysPerYear = 365;
+        try
+        {
+            GetObjectLockConfigurationResponse response = await CallAsync(
+                $"read the Object Lock settings of {archive}",
+                (_, deadline)
+                    => Client.GetObjectLockConfigurationAsync(new() { BucketName = archive.Bucket }, deadline),
+                token);
+            DefaultRetention? retention = response.ObjectLockConfiguration?.Rule?.DefaultRetention;
+            return retention?.Days ?? (retention?.Years * DaysPerYear) ?? 0;
+        }
+        catch (IOException)
+        {
+            return 0; // a bucket without Object Lock responds with an error too
+        }
+    }
 
     public void Dispose() => Client.Dispose();
 

@@ -9,7 +9,7 @@ namespace DynaCluster.Archive.Stores;
 /// A store in a local or shared directory. Files and new directories are accessible only to the server's user. Every
 /// call blocks a thread of its own, so that a hung network share cannot starve the thread pool.
 /// </summary>
-/// <param name="space">While it is low, new files are rejected. That protects a disk that also holds data.</param>
+/// <param name="space">Protects a disk that also holds data: while it is low, most new files are rejected.</param>
 public sealed class FolderStore(string root, FreeSpace space) : IObjectStore
 {
     private const UnixFileMode FileAccessMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -17,7 +17,7 @@ public sealed class FolderStore(string root, FreeSpace space) : IObjectStore
     public string Location => root;
 
     public Task PutAsync(string key, ReadOnlyMemory<byte> content, CancellationToken token)
-        => RunAsync(() => Put(PathOf(key), content.Span), token);
+        => RunAsync(() => Put(key, content.Span), token);
 
     public Task<byte[]?> GetAsync(string key, long offset, int length, CancellationToken token)
         => RunAsync(() => Get(PathOf(key), offset, length), token);
@@ -93,9 +93,15 @@ public sealed class FolderStore(string root, FreeSpace space) : IObjectStore
         DurableFile.SyncFolder(parent);
     }
 
-    private bool Put(string path, ReadOnlySpan<byte> content)
+    /// <summary>A journal file lets the groups delete the same changes, and a table with point-in-time recovery cannot
+    /// be deleted without it. It needs the cluster's catalog files and keys.</summary>
+    private static bool MayUseReserve(string key)
+        => key.Split('/') is [_, "keys", _] or [_, _, "catalog", _] or [_, _, "journal", ..];
+
+    private bool Put(string key, ReadOnlySpan<byte> content)
     {
-        if (space.IsLow)
+        string path = PathOf(key);
+        if (MayUseReserve(key) ? space.IsCritical : space.IsLow)
         {
             throw new IOException(
                 $"{root} is on the data disk, which is low on space. Free some space, or move it to another disk.");

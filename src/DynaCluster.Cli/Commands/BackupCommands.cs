@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Text.Json.Nodes;
 using DynaCluster.Cli.Moving;
 using DynaCluster.Cli.Views;
 using DynaCluster.Doctor;
@@ -21,15 +22,16 @@ internal sealed class BackupCommands(CliContext context)
     {
         CreateBackup(), List(), Show(), Delete(), new RestoreCommand(context).Create(), Protect(), Schedule(), Status(),
         DefaultsCommand.Create(context), new VerifyBackupCommand(context).Create(), Cancel(), ReplaceArchive(),
-        TakeOver(),
+        TakeOver(), DiscardHistoryCommand.Create(context),
     };
 
     private static async Task<int> CancelAsync(
         BackupAction action, ParseResult parsed, BackupSession session, Job job, CancellationToken token)
     {
         if (job.Backup is { IsSystem: true } && await action.ConfirmAsync(
-            parsed, $"This discards the only backup of the last state of the deleted table {job.Table.Name}.", token)
-            is { } declined)
+            parsed,
+            $"This discards the only backup of the last state of the deleted table {job.Table.Name}, and its history.",
+            token) is { } declined)
         {
             return declined;
         }
@@ -278,7 +280,7 @@ internal sealed class BackupCommands(CliContext context)
         Option<bool> check = Arguments.Flag(
             "--check",
             $"Exit with {BackupHealth.Unhealthy} if a node cannot use the archive, a file is missing, a job is "
-            + "delayed, or a table is not protected as it is configured.");
+            + "delayed, a schedule is overdue, or a table is not protected as it is configured.");
         return action.Bind(
             new("status", "Show the archive, the protected tables, the running jobs and the jobs that failed.")
             {
@@ -294,8 +296,16 @@ internal sealed class BackupCommands(CliContext context)
                         .Select(kind => session.Admin.ListJobsAsync(kind, null, token)));
                 Job[] failed = [.. jobs.SelectMany(static kind => kind)
                     .Where(static job => job.FailureMessage.Length > 0).OrderBy(static job => job.Id.CreatedAtMs)];
+                DeletedHistory[] histories =
+                [
+                    .. DeletedHistory.Of(
+                        jobs.SelectMany(static kind => kind), context.Time.GetUtcNow().ToUnixTimeMilliseconds()),
+                ];
+                JsonObject json = BackupView.StatusJson(status, failed);
+                json["deletedTables"] = BackupView.ArrayOf(histories.Select(BackupView.HistoryJson));
                 action.Print(
-                    parsed, BackupView.StatusJson(status, failed), BackupView.Status(status, failed, context.Time));
+                    parsed, json,
+                    BackupView.Status(status, failed, context.Time).Concat(BackupView.Deleted(histories)));
                 List<string> problems =
                     parsed.GetValue(check) ? BackupHealth.Problems(status, jobs.SelectMany(static kind => kind)) : [];
                 problems.ForEach(problem => context.Errors.WriteLine(Terminal.Plain($"dyna: {problem}")));

@@ -30,7 +30,7 @@ internal sealed partial class ClusterConnector
     {
         Description = "Data directory of a node that is running on this machine. dyna connects to that node with the "
             + "root key stored there. Default: DYNA_DATA. Without a data directory or a lab key, dyna uses the "
-            + "credentials and region of the AWS CLI.",
+            + "credentials of the AWS CLI, and the server's region.",
         HelpName = "DIR",
     };
 
@@ -234,8 +234,8 @@ internal sealed partial class ClusterConnector
         {
             throw new AdminException(
                 $"{last.Message}{Environment.NewLine}On a node's machine, use --data DIR. On other machines, use "
-                    + "--ca FILE for TLS, and set the access key and region as for the AWS CLI (AWS_ACCESS_KEY_ID, "
-                    + "AWS_SECRET_ACCESS_KEY, AWS_REGION)."
+                    + "--ca FILE for TLS, and set the access key as for the AWS CLI (AWS_ACCESS_KEY_ID and "
+                    + "AWS_SECRET_ACCESS_KEY)."
                     + (new AwsSettings() is { Profile.Provider: not null, WhyNoCredentials: { } why } ? " " + why : ""),
                 last);
         }
@@ -361,12 +361,13 @@ internal sealed partial class ClusterConnector
 
         bool usesTls = parsed.GetValue(_endpoint)?.Contains("https://", StringComparison.Ordinal)
             ?? _addresses is [{ Http.Scheme: "https" }];
-        return new ClientSecurity
+        ClientSecurity security = new()
         {
             Credentials = aws.Credentials,
-            Region = parsed.GetValue(_region) ?? aws.Region ?? LabState.RegionDefault,
+            DefaultRegion = aws.Region ?? LabState.RegionDefault,
             AuthorityFile = authority ?? (usesTls ? AwsSettings.Variable("AWS_CA_BUNDLE") : null),
             UsesTls = usesTls,
         };
+        return parsed.GetValue(_region) is { } region ? security with { Region = region } : security;
     }
 }

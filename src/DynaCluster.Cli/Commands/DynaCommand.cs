@@ -98,6 +98,7 @@ internal sealed class DynaCommand
                 new CopyCommand(context).Create(), new CopyBackCommand(context).Create(),
                 new ShadowCommand(context).Create(), new BulkPutCommands(context).Create(),
                 new BackupCommands(context).Create(),
+                new ChangesCommand(context).Create(),
             ],
             ["import songs.csv --table songs --key artist,title", "copy --from http://127.0.0.1:8100"]),
         new(
@@ -250,7 +251,8 @@ internal static class CliExitCodes
 
     /// <summary>Of verify: not everything could be compared. Of usage: a region is missing. Of encryption status
     /// --check: not everything is encrypted. Of patterns --check: some or all requests were not seen. Of copy: some
-    /// keys are unconfirmed. Of shadow: no read was compared, or mismatches were left undecided.</summary>
+    /// keys are unconfirmed. Of shadow: no read was compared, or mismatches were left undecided. Of table rewind: items
+    /// were left alone.</summary>
     public const int Incomplete = 3;
 
     /// <summary>Of status --check: something cannot be written.</summary>

@@ -45,6 +45,8 @@ internal sealed class ExportCommand(CliContext context)
     private readonly Option<long?> _at = RestoreTime.Option(
         "Export the table as it was at this time, using point-in-time recovery.", context.Time);
 
+    private readonly DeletedTableOption _deleted = new();
+
     private readonly Option<string?> _backup = Arguments.Text(
         "--backup", "BACKUP", "Export this backup. " + BackupAction.BackupForms);
 
@@ -55,10 +57,11 @@ internal sealed class ExportCommand(CliContext context)
             "Export a table's items as JSON Lines (the default), DynamoDB JSON, Ion or CSV. Without --at or --backup, "
             + "the export uses a Scan, so it is not a point-in-time snapshot.")
         {
-            _table, _file, _at, _backup, _gzip, _zstd, _plain, _spreadsheet,
+            _table, _file, _at, _deleted.Option, _backup, _gzip, _zstd, _plain, _spreadsheet,
         };
         Arguments.Require(command, has => has(_table) || has(_backup), "Specify the TABLE to export, or --backup.");
         Arguments.Require(command, has => !(has(_at) && has(_backup)), "--at cannot be combined with --backup.");
+        Arguments.Require(command, has => !has(_deleted.Option) || has(_at), "--deleted requires --at.");
         ClusterConnector connector = new(context);
         _format.AddTo(command);
         _filter.AddTo(command);
@@ -155,8 +158,9 @@ internal sealed class ExportCommand(CliContext context)
         if (parsed.GetValue(_at) is { } time)
         {
             session.Progress.Say($"Reading {name} as of {JobView.TimeOrNull(time) ?? "the latest time"}.");
-            return session.Admin.ReadArchiveAsync(
-                new ArchiveSelection { TableName = name, TimeMs = time, Filter = filter }, token);
+            ArchiveSelection source = new() { TableName = name, TimeMs = time, Filter = filter };
+            source.Deleted = await _deleted.FindAsync(parsed, session, name!, lost: null, token); // --at needs a table
+            return session.Admin.ReadArchiveAsync(source, token);
         }
 
         TableDescription table = await session.Client.DescribeTableAsync(name!, token); // required without --backup

@@ -75,6 +75,14 @@ internal static class RegionCommands
                 + (response.Region.StretchZones.Count > 0
                     ? "make a table strongly consistent."
                     : "add a replica of a table there."));
+            if (response.Region.StretchZones.Count == 0)
+            {
+                context.Errors.WriteLine(
+                    $"Warning: an application that uses this region's endpoint but signs for {response.Region.Name}, "
+                    + "or the reverse, is rejected from feature level 28 on. Correct its region, or start nodes with "
+                    + "--accept-other-regions. The nodes log such requests as SignedForOtherRegion.");
+            }
+
             return ListRemaining(context, response.Notes);
         });
         return command;

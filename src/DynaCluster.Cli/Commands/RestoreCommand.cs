@@ -22,6 +22,8 @@ internal sealed class RestoreCommand(CliContext context)
     private readonly Option<long?> _at = RestoreTime.Option(
         "Restore the table as it was at this time, using point-in-time recovery.", context.Time);
 
+    private readonly DeletedTableOption _deleted = new();
+
     private readonly Option<bool> _inexact = Arguments.Flag(
         "--inexact",
         "Accept a time at which the nodes' clocks disagreed. The result may contain part of a transaction.");
@@ -52,8 +54,8 @@ internal sealed class RestoreCommand(CliContext context)
             "Restore a backup, or a table as of a point in time, into a new table, and wait until that is ACTIVE. The "
             + "new table gets the items, indexes and capacity settings; only --all restores the other settings.")
         {
-            _source, _target, _at, _inexact, _cluster, _all, _allowMissing, _retires, _action.Yes, _action.NoWait,
-            _action.Json,
+            _source, _target, _at, _deleted.Option, _inexact, _cluster, _all, _allowMissing, _retires, _action.Yes,
+            _action.NoWait, _action.Json,
         };
         Arguments.Require(
             command, has => has(_source) != has(_all),
@@ -68,6 +70,9 @@ internal sealed class RestoreCommand(CliContext context)
         Arguments.Require(command, has => !has(_retires) || has(_all), "--retire-source requires --all.");
         Arguments.Require(command, has => !has(_action.Yes) || has(_retires), "--yes requires --retire-source.");
         Arguments.Require(command, has => !has(_inexact) || has(_at) || has(_all), "--inexact requires --at or --all.");
+        Arguments.Require(
+            command, has => !has(_deleted.Option) || (has(_at) && has(_source)),
+            "--deleted requires a table and --at.");
         return _action.Bind(command, RunAsync);
     }
 
@@ -87,6 +92,7 @@ internal sealed class RestoreCommand(CliContext context)
         if (parsed.GetValue(_at) is { } time)
         {
             (source.TableName, source.TimeMs) = (table, time);
+            source.Deleted = await _deleted.FindAsync(parsed, session, table, lost, token);
         }
         else
         {

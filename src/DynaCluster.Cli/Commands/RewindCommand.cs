@@ -4,6 +4,7 @@ using DynaCluster.Cli.Views;
 using DynaCluster.Client.Admin;
 using DynaCluster.Doctor;
 using DynaCluster.Model;
+using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
 using Grpc.Core;
 
@@ -34,6 +35,9 @@ internal sealed class RewindCommand(CliContext context)
         "--allow-global", "Rewind a global table, although that can win over a write that is still on its way from "
         + "another region.");
 
+    private readonly Option<bool> _partial = Arguments.Flag(
+        "--allow-partial", "Rewind although some items are left alone, which can undo a part of a transaction.");
+
     private readonly Option<bool> _list = Arguments.Flag(
         "--list", "List the keys of all items that the window has changed, not only of those that are left alone.");
 
@@ -43,10 +47,11 @@ internal sealed class RewindCommand(CliContext context)
         Command command = new(
             "rewind",
             "Undo the writes of a time window in place, while the table serves requests. Items that were written again "
-            + "later are left alone and listed. --filter and --attributes narrow the rewind. Without --apply, only a "
-            + "preview is shown.")
+            + "later are listed, and need --allow-partial, which leaves them alone. Without that option, the exit code "
+            + "is 3 if an item is written while the rewind runs. --filter and --attributes narrow the rewind. Without "
+            + "--apply, only a preview is shown.")
         {
-            _table, _from, _to, _apply, _global, _list, _action.Json,
+            _table, _from, _to, _apply, _global, _partial, _list, _action.Json,
         };
         _aim.AddTo(command);
         command.Validators.Add(result =>
@@ -135,6 +140,7 @@ internal sealed class RewindCommand(CliContext context)
             FromMs = parsed.GetValue(_from) is > 0 and long from ? from : nowMs,
             ToMs = parsed.GetValue(_to) is > 0 and long to ? to : nowMs,
             AllowsGlobal = parsed.GetValue(_global),
+            AllowsPartial = parsed.GetValue(_partial),
         };
         AimedRewind rewind = _aim.Read(parsed, window);
         if (parsed.GetValue(_apply))
@@ -151,7 +157,7 @@ internal sealed class RewindCommand(CliContext context)
             : $"Nothing has been changed. {WarningOf(rewind)} --list shows their keys.\nTo rewind, run this with the "
                 + $"same connection options:\n  dyna table rewind {ShellWord.Of(window.TableName)} "
                 + $"--from {JobView.Time(window.FromMs)} --to {JobView.Time(window.ToMs)}{_aim.Repeat(parsed)} --apply"
-                + (view.IsGlobal ? " --allow-global" : ""));
+                + (view.IsGlobal ? " --allow-global" : "") + (view.LeavesItemsAlone ? " --allow-partial" : ""));
         return CliExitCodes.Done;
     }
 
@@ -163,6 +169,12 @@ internal sealed class RewindCommand(CliContext context)
         if (!preview.IsDone && rewind.Attributes is [_, ..] names && names.All(preview.UnchangedAttributes.Contains))
         {
             throw new CliException("No rewind was started. Check --attributes, the filter and the window.");
+        }
+
+        if (!preview.IsDone && preview.LeavesItemsAlone && !rewind.Window.AllowsPartial
+            && !await IsRunningAsync(session, rewind.Window, token))
+        {
+            throw new CliException(ApiErrors.RewindPartial.Message);
         }
 
         context.Errors.WriteLine(preview.IsDone ? Repeated : WarningOf(rewind));
@@ -184,9 +196,19 @@ internal sealed class RewindCommand(CliContext context)
         }
 
         WarnIfPartial(report);
-        return report.Pending == 0 ? CliExitCodes.Done : throw new CliException(
-            "The rewind ran under a Deny that does not apply to you now. Run the command again to restore the rest.");
+        if (report.Pending > 0)
+        {
+            throw new CliException("The rewind ran under a Deny that does not apply to you now. Run the command again "
+                + "to restore the rest.");
+        }
+
+        return report.LeavesItemsAlone && !rewind.Window.AllowsPartial ? CliExitCodes.Incomplete : CliExitCodes.Done;
     }
+
+    /// <summary>A repeated command waits for its job, also if an item has been written meanwhile.</summary>
+    private static async Task<bool> IsRunningAsync(BackupSession session, RewindWindow window, CancellationToken token)
+        => (await session.Admin.ListJobsAsync(JobKind.Rewind, window.TableName, token))
+            .Any(job => job.IsActive && (job.Rewind.FromMs, job.Rewind.ToMs) == (window.FromMs, window.ToMs));
 
     private void WarnIfPartial(RewindView view)
     {
@@ -206,8 +228,10 @@ internal sealed class RewindCommand(CliContext context)
             + "the same command waits for it again.");
         if (await session.WaitForEndAsync(job, token) is { Phase: not JobPhase.Completed } failed)
         {
-            throw new CliException($"{BackupSession.FailureOf(failed)} Some items may be restored already. The same "
-                + "command shows them, and restores the rest.");
+            throw new CliException(failed.FailureMessage == ApiErrors.RewindPartial.Message
+                ? failed.FailureMessage
+                : $"{BackupSession.FailureOf(failed)} Some items may be restored already. The same command shows them, "
+                    + "and restores the rest.");
         }
     }
 

@@ -15,6 +15,12 @@ internal sealed class StatusCommand(CliContext context, ClusterConnector connect
     /// <summary>The archive's state needs every group's leader, and the status must not wait for an election.</summary>
     private static readonly TimeSpan s_detailsPatience = TimeSpan.FromSeconds(3);
 
+    private readonly Option<bool> _oneCopy = new("--accept-one-copy")
+    {
+        Description = "With --check: accept that three or more storage nodes keep one copy of the data, because they "
+            + "are in fewer than three zones.",
+    };
+
     public static Command Create(CliContext context)
     {
         Option<bool> json = new("--json") { Description = "Print the result as JSON. Later versions only add fields." };
@@ -25,17 +31,18 @@ internal sealed class StatusCommand(CliContext context, ClusterConnector connect
         Option<bool> check = new("--check")
         {
             Description = $"Print only the summary and set the exit code: {CliExitCodes.Done} if every group has all "
-                + $"its replicas, {CliExitCodes.Failed} if one is missing, damaged or stalled, a link is down, or a "
-                + "clone or rollback was detected, and "
+                + $"its replicas, {CliExitCodes.Failed} if one is missing, damaged or stalled, a link is down, a "
+                + "clone or rollback was detected, or three storage nodes keep only one copy, and "
                 + $"{CliExitCodes.Unwritable} if a group does not accept writes or no node responds.",
         };
         ClusterConnector connector = new(context);
+        StatusCommand status = new(context, connector);
         Command command = new(
             "status",
             "Show whether the data is fully replicated, and list the nodes, partition groups, replicas, leaders, "
             + "lag, sizes, load and running tasks.")
         {
-            json, watch, check,
+            json, watch, check, status._oneCopy,
         };
         connector.AddTo(command);
         command.Validators.Add(result =>
@@ -44,8 +51,12 @@ internal sealed class StatusCommand(CliContext context, ClusterConnector connect
             {
                 result.AddError("--watch cannot be combined with --json or --check.");
             }
+
+            if (result.GetValue(status._oneCopy) && !result.GetValue(check))
+            {
+                result.AddError("--accept-one-copy needs --check.");
+            }
         });
-        StatusCommand status = new(context, connector);
         command.SetAction((parsed, token) => parsed.GetValue(watch)
             ? status.WatchAsync(parsed, token)
             : status.ShowAsync(parsed, parsed.GetValue(json), parsed.GetValue(check), token));
@@ -96,7 +107,19 @@ internal sealed class StatusCommand(CliContext context, ClusterConnector connect
 
         // Restarts wait for the exit code, so it must not depend on another cluster.
         RegionHealth.WarnOfStoppedTables(context, await regions ?? new());
-        return checks ? ExitCodeOf(DataSafety.Of(status)) : CliExitCodes.Done;
+        return checks ? Check(DataSafety.Of(status), parsed.GetValue(_oneCopy)) : CliExitCodes.Done;
+    }
+
+    private int Check(DataSafety safety, bool acceptsOneCopy)
+    {
+        if (!safety.LacksZones || acceptsOneCopy)
+        {
+            return ExitCodeOf(safety);
+        }
+
+        context.Errors.WriteLine("The storage nodes are in fewer than three zones, so they keep only one copy of the "
+            + "data. Restart them one at a time with --zone a, b and c. To accept one copy, add --accept-one-copy.");
+        return Math.Max(CliExitCodes.Failed, ExitCodeOf(safety));
     }
 
     private async Task<int> WatchAsync(ParseResult parsed, CancellationToken token)

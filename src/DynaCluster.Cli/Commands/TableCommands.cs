@@ -221,8 +221,9 @@ internal sealed class TableCommands(CliContext context)
                 await client.DeleteTableAsync(table.TableName, token);
                 context.WriteLine(await IsGoneSoonAsync(client, table.TableName, token)
                     ? $"Deleted {table.TableName}."
-                    : $"The deletion of {table.TableName} has begun, and the cluster completes it by itself. If it "
-                        + "waits for a system backup, `dyna backup status` shows that.");
+                    : $"The deletion of {table.TableName} has begun, and the cluster completes it by itself. It waits "
+                        + "for a system backup (see `dyna backup status`), and until the table's other replicas have "
+                        + "its writes (see `dyna region status`).");
                 return CliExitCodes.Done;
             });
     }

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using DynaCluster.Doctor;
+using DynaCluster.Model.Time;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Cli.Views;
@@ -105,6 +106,7 @@ internal static class BackupView
         .. Columns(
             ["Table", "Point-in-time recovery", "Archived until", "Journal", "Verified", "Schedule"],
             status.Tables.Select(Row)),
+        .. status.Tables.SelectMany(Gaps),
         .. status.Tables.Where(static table => table.Window?.Mismatch.Length > 0)
             .Select(static table => $"The archive differed from {table.TableName}: {table.Window.Mismatch}"),
         .. Columns(
@@ -142,7 +144,8 @@ internal static class BackupView
         {
             ["name"] = table.TableName,
             ["recoveryPeriodDays"] = table.RecoveryPeriodDays,
-            ["isRestorable"] = table.Window?.CopiedAtMs > 0,
+            ["isRestorable"] = table.Window is { HasCopy: true },
+            ["gaps"] = GapsJson(table.Window),
             ["earliest"] = JobView.TimeOrNull(table.EarliestMs),
             ["latest"] = JobView.TimeOrNull(table.LatestMs),
             ["journalBytes"] = table.JournalBytes,
@@ -155,6 +158,24 @@ internal static class BackupView
         ["runningJobs"] = ArrayOf(
             status.OpenJobs.Where(static job => job.IsActive).Select(static job => JobView.Json(job))),
         ["failedJobs"] = ArrayOf(failed.Select(static job => JobView.Json(job))),
+    };
+
+    public static IEnumerable<string> Deleted(IEnumerable<DeletedHistory> histories) => Columns(
+        ["Deleted table", "Id", "Earliest restorable time", "Latest restorable time", "History expires"],
+        histories.Select(static one => (string[])
+        [
+            one.Table.Name, one.Backup.Id.Name, JobView.Time(one.EarliestMs), JobView.Time(one.LatestMs),
+            JobView.Time(one.ExpiresAtMs),
+        ]));
+
+    public static JsonObject HistoryJson(DeletedHistory history) => new()
+    {
+        ["name"] = history.Table.Name,
+        ["id"] = history.Backup.Id.Name,
+        ["earliest"] = JobView.Time(history.EarliestMs),
+        ["latest"] = JobView.Time(history.LatestMs),
+        ["expiresAt"] = JobView.Time(history.ExpiresAtMs),
+        ["gaps"] = GapsJson(history.Table.RecoveryWindow),
     };
 
     public static string Defaults(DefaultProtection? protection) => protection is null
@@ -173,6 +194,20 @@ internal static class BackupView
     private static long VerifiedAtMs(TableProtection table)
         => table.Window is { WasCompared: true } window ? window.VerifiedAtMs : 0;
 
+    private static JsonArray GapsJson(RecoveryWindow? window) => ArrayOf(
+        from gap in window?.InnerGaps ?? []
+        select new JsonObject
+        {
+            ["after"] = JobView.Time(HybridTime.Milliseconds(gap.From)),
+            ["until"] = JobView.TimeOrNull(HybridTime.CeilingMilliseconds(gap.Until)),
+        });
+
+    private static IEnumerable<string> Gaps(TableProtection table)
+        => from gap in table.Window?.InnerGaps ?? []
+           select $"{table.TableName} cannot be restored to the times after "
+               + $"{JobView.Time(HybridTime.Milliseconds(gap.From))} and before "
+               + $"{JobView.TimeOrNull(HybridTime.CeilingMilliseconds(gap.Until)) ?? "its next base copy"}.";
+
     private static string[] Row(TableProtection table) =>
     [
         table.TableName,
@@ -180,7 +215,7 @@ internal static class BackupView
         {
             { RecoveryPeriodDays: 0 } => "off",
             { Window: null } => "not started",
-            { Window.CopiedAtMs: 0 } => "making the first base copy",
+            { Window.HasCopy: false } => "making the first base copy",
             _ => $"{table.RecoveryPeriodDays} d, from {JobView.Time(table.EarliestMs)}",
         },
         JobView.TimeOrNull(table.LatestMs) ?? "-",

@@ -74,6 +74,19 @@ public sealed partial class AdminClient
     public async Task<Job> BeginRestoreAsync(BeginRestoreRequest request, CancellationToken token)
         => (await ChangeJobAsync(Archive.BeginRestoreAsync, request, s_archiveDuration, token))!; // or it is rejected
 
+    /// <summary>Gives up the recovery history of a deleted table. Its system backup stays.</summary>
+    public Task DiscardHistoryAsync(JobId systemBackup, CancellationToken token)
+        => ChangeJobAsync(Archive.DiscardHistoryAsync, systemBackup, s_jobDuration, token);
+
+    /// <summary>Gives up the changes that the data disks keep for the journal, Kinesis or a stream.</summary>
+    /// <returns>The number of partition groups that had such changes.</returns>
+    public async Task<uint> DiscardChangesAsync(DiscardChangesRequest request, CancellationToken token)
+    {
+        DiscardChangesResponse response =
+            await AskAsync(Archive.DiscardChangesAsync, request, s_archiveDuration, token);
+        return response.Refusal.Length == 0 ? response.Groups : throw new AdminException(response.Refusal);
+    }
+
     /// <summary>Creates an empty archive in place of one that is permanently lost. Point-in-time recovery restarts.
     /// </summary>
     public Task ReplaceArchiveAsync(CancellationToken token)

@@ -36,6 +36,12 @@ public interface ILogStore : IDisposable
     {
     }
 
+    /// <summary>Called between two commits, from time to time. Records where the log ends, so that the next start
+    /// notices if the last write is damaged or missing.</summary>
+    void RecordEnd()
+    {
+    }
+
     /// <summary>Deletes files that <see cref="Tidy"/> has given up. Commits continue meanwhile.</summary>
     /// <param name="toleratedBytes">Until the next call, entries are not rewritten to free space below this size.
     /// </param>

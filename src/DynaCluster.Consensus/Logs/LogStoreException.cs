@@ -37,6 +37,12 @@ public sealed class LogStoreException : Exception
     public static LogStoreException Damaged(string what, Exception? cause = null)
         => new(LogStoreFault.Damaged, $"The log is damaged: {what}.{WhatToDo}", cause);
 
+    /// <param name="endFile">The file that shows that the log was longer.</param>
+    public static LogStoreException DamagedEnd(string path, int offset, string endFile) => new(
+        LogStoreFault.Damaged,
+        $"The log is damaged: its last acknowledged writes, after offset {offset} of {path}, are damaged or missing."
+        + $"{WhatToDo} Or, to start a single server without those writes, copy its directory and delete {endFile}.");
+
     public static LogStoreException NewerFormat(string what, int found, int known)
         => new(LogStoreFault.NewerFormat,
             $"The format of {what} is {found}, but this version reads only formats up to {known}. Start the version "

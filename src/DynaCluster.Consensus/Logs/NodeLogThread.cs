@@ -1,8 +1,14 @@
 namespace DynaCluster.Consensus.Logs;
 
-/// <summary>Runs a node log's commit loop on a dedicated thread, which sleeps while nothing is pending.</summary>
+/// <summary>Runs a node log's commit loop on a dedicated thread, which sleeps while nothing is pending. It records the
+/// log's end when the log becomes idle, and from time to time under load.</summary>
 public sealed class NodeLogThread : IDisposable
 {
+    private static readonly TimeSpan s_idleTime = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>Recording the end delays commits by one sync, so a busy log does it rarely.</summary>
+    private static readonly TimeSpan s_busyTime = TimeSpan.FromSeconds(30);
+
     private readonly object _gate = new();
     private readonly NodeLog _log;
     private readonly Thread _thread;
@@ -40,28 +46,34 @@ public sealed class NodeLogThread : IDisposable
 
     private void Run()
     {
-        bool ending;
-        do
+        long recordedAt = _log.Time.GetTimestamp();
+        for (bool isRecorded = false, ending = false; !ending;)
         {
-            ending = Sleep();
+            bool isIdle = !Sleep(isRecorded ? Timeout.InfiniteTimeSpan : s_idleTime, out ending);
             while (CommitOnce())
             {
             }
+
+            isRecorded = isIdle || ending || _log.Time.GetElapsedTime(recordedAt) > s_busyTime;
+            if (isRecorded)
+            {
+                _log.Store.RecordEnd();
+                recordedAt = _log.Time.GetTimestamp();
+            }
         }
-        while (!ending);
     }
 
-    private bool Sleep()
+    /// <returns>False if the time has passed without any work.</returns>
+    private bool Sleep(TimeSpan time, out bool ending)
     {
         lock (_gate)
         {
-            while (!_woken && !_ending)
+            while (!_woken && !_ending && Monitor.Wait(_gate, time))
             {
-                Monitor.Wait(_gate);
             }
 
-            _woken = false;
-            return _ending;
+            (bool wasWoken, ending, _woken) = (_woken, _ending, false);
+            return wasWoken;
         }
     }
 

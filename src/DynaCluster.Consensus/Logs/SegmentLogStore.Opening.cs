@@ -9,11 +9,16 @@ namespace DynaCluster.Consensus.Logs;
 
 /// <summary>
 /// Opening and recovery. The newest segment header lists what must exist. A write starts only after the previous write
-/// is synced, so a broken frame in the newest segment is a torn, unacknowledged write if and only if no frame starts
-/// after it. Any other broken or missing data is corruption.
+/// is synced, so a broken frame in the newest segment is a torn, unacknowledged write only if no frame starts after it,
+/// and the <see cref="LogEndFile"/> does not reach beyond it. Any other broken or missing data is corruption.
 /// </summary>
 public sealed partial class SegmentLogStore
 {
+    private readonly List<(string Path, int Offset)> _discarded = [];
+
+    /// <summary>Where the torn writes began that were discarded when the log was opened.</summary>
+    public IReadOnlyList<(string Path, int Offset)> Discarded => _discarded;
+
     /// <summary>Opens the log directory, creating it if necessary.</summary>
     /// <param name="sync">Whether to sync writes. If false, nothing is durable, so use that only for
     /// benchmarks.</param>
@@ -141,8 +146,36 @@ public sealed partial class SegmentLogStore
             last = at;
         }
 
+        CheckEnd(newest);
+        NoteDiscarded(newest, headless);
         RepeatLastWrite(newest, last);
         headless.ForEach(EraseHeader);
+    }
+
+    private void CheckEnd(LogSegment newest)
+    {
+        _recordedEnd = LogEndFile.Read(_folder, _secret);
+        if (_recordedEnd is { } end && (newest.Number, newest.End).CompareTo((end.Number, end.Offset)) < 0)
+        {
+            throw LogStoreException.DamagedEnd(newest.Path, newest.End, Path.Combine(_folder, LogEndFile.Name));
+        }
+    }
+
+    /// <summary>Every write fills its last page with zeros, so other bytes there are those of a later write.</summary>
+    private void NoteDiscarded(LogSegment newest, List<LogSegment> headless)
+    {
+        byte[] rest = newest.Read(newest.End, PageEnd(newest.End) - newest.End);
+        FramePosition next = new(_secret, newest.Number, newest.End);
+        if (rest.AsSpan().ContainsAnyExcept((byte)0)
+            || SegmentFrame.IsBegun(newest.Read(newest.End, SegmentFrame.HeadBytes), next, out _))
+        {
+            _discarded.Add((newest.Path, newest.End));
+        }
+
+        _discarded.AddRange(
+            from segment in headless
+            where segment.Read(0, SegmentHead.FixedBytes).AsSpan().ContainsAnyExcept((byte)0)
+            select (segment.Path, 0));
     }
 
     /// <summary>

@@ -44,6 +44,7 @@ public sealed partial class SegmentLogStore : ILogStore
     private volatile bool _hasMoved; // in the last call of Tidy
     private LogSegment? _newest;
     private long _secret;
+    private FramePosition? _recordedEnd;
 
     private SegmentLogStore(string folder, FileStream locked, bool sync, int segmentBytes, NodeKeys keys)
     {
@@ -114,6 +115,23 @@ public sealed partial class SegmentLogStore : ILogStore
         else if (_segments.Count - full.Length > LogSegmentsSpare + LogSegmentsDeletedMax + LogSegmentsMin)
         {
             BeginSegment(0, _keys.NewestLogKey);
+        }
+    }
+
+    public void RecordEnd()
+    {
+        FramePosition end = new(_secret, Newest.Number, Newest.End);
+        try
+        {
+            if (_sync && _recordedEnd != end)
+            {
+                LogEndFile.Write(_folder, end);
+                _recordedEnd = end;
+            }
+        }
+        catch (IOException)
+        {
+            // A full disk must not stop the log. The file only lags, and the next call tries again.
         }
     }
 

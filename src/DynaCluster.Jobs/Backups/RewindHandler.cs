@@ -35,7 +35,15 @@ internal sealed class RewindHandler(JobContext context, ArchiveSources sources) 
             new RewindCandidates(context, run.Job).ReadAsync(source, run.Part.LastKey.Memory, token);
         if (run.Job.Phase == JobPhase.Checking)
         {
-            await changes.AnyAsync(token); // the sort reads the whole journal before it returns a key
+            // The sort reads the whole journal before it returns a key.
+            bool AllowsPartial(RewindOutcome outcome) => run.Job.Rewind.AllowsPartial
+                || outcome is RewindOutcome.Pending or RewindOutcome.Restored;
+            if (!await changes.Take(run.Job.Rewind.AllowsPartial ? 1 : int.MaxValue)
+                .AllAsync(one => AllowsPartial(one.Outcome), token))
+            {
+                throw new JobFailedException(ApiErrors.RewindPartial.Type, ApiErrors.RewindPartial.Message);
+            }
+
             return;
         }
 

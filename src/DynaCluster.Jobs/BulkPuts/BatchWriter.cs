@@ -12,19 +12,23 @@ namespace DynaCluster.Jobs.BulkPuts;
 /// <summary>Sends the puts of a batch of records, and retries them until each has a known outcome.</summary>
 internal sealed class BatchWriter(JobContext context, BulkPutClaim claim, CancellationToken token)
 {
+    /// <param name="first">The position of the first record in the input.</param>
     /// <returns>For each record, the response, a false condition, or why the record is invalid.</returns>
     /// <exception cref="JobFailedException">The job cannot continue.</exception>
-    public async Task<Outcome<WriteResponse>[]> WriteAsync(List<CheckedRecord> records)
+    public async Task<Outcome<WriteResponse>[]> WriteAsync(List<CheckedRecord> records, ulong first)
     {
         var results = new Outcome<WriteResponse>[records.Count];
         List<int> open = [.. Enumerable.Range(0, records.Count).Where(at => records[at].Put is not null)];
+        uint bulkPut = claim.Job.Table.BulkPut; // 0 while an older version, which keeps no receipts, may serve
+        open.ForEach(at => records[at].Put!.BulkPosition = // it is open
+            bulkPut == 0 ? null : new BulkPosition { BulkPut = bulkPut, Record = first + (ulong)at });
         Backoff backoff = new(context.NewRandom(), context.Settings.Tick / 50, context.Settings.Tick);
         await claim.ConfirmAsync();
         for (bool isRepeated = claim.Job.BulkPut.Attempts > 1; ; isRepeated = true)
         {
             using CancellationTokenSource late = new(context.Settings.RequestDeadline, context.Time);
             using CancellationTokenSource deadline = CancellationTokenSource.CreateLinkedTokenSource(token, late.Token);
-            ulong since = isRepeated ? HybridTime.Of(claim.Job.Id.CreatedAtMs) : 0;
+            ulong since = isRepeated && bulkPut == 0 ? HybridTime.Of(claim.Job.Id.CreatedAtMs) : 0;
             await Task.WhenAll(open.Select(
                 async at => results[at] = await SendAsync(records[at].Put!, since, deadline.Token))); // it is open
             open.RemoveAll(at => IsFinal(results[at].Error));

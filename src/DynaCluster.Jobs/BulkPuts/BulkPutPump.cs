@@ -14,6 +14,9 @@ internal sealed class BulkPutPump(
     private const int BatchRecordsMax = 128;
     private const int BatchBytesMax = 256 * 1024;
     private const int StandardBatches = 4;
+
+    /// <summary>A record's position has its object's number above these bits.</summary>
+    private const int RecordBits = 40;
     private const int AcceleratedBatches = 16;
 
     /// <summary>Each false condition may return a stored item of 400 KB, however small its record is.</summary>
@@ -61,6 +64,7 @@ internal sealed class BulkPutPump(
     private async Task SendObjectAsync(int at, long skipped, Func<Task> advanced)
     {
         using BulkRecordReader reader = input.Open(at);
+        ulong position = ((ulong)at << RecordBits) + (ulong)skipped;
         for (bool isLast = false; !isLast && !claim.IsEnding; skipped = 0)
         {
             RecordBatch batch = await BucketImports.OnOwnThreadAsync(
@@ -73,7 +77,8 @@ internal sealed class BulkPutPump(
             await context.Host.WaitWhileStrainedAsync(token);
             long units = batch.LeastUnits;
             await _rate.TakeAsync(units, token);
-            _sent.Enqueue(new Sent(batch, units, _writer.WriteAsync(batch.Records)));
+            _sent.Enqueue(new Sent(batch, units, _writer.WriteAsync(batch.Records, position)));
+            position += (ulong)batch.Records.Count;
         }
     }
 

@@ -44,6 +44,9 @@ public sealed record JobContext
     /// <summary>Null unless the node uses S3.</summary>
     public S3Settings? S3 { get; init; }
 
+    /// <inheritdoc cref="S3Connection.FindObjectLockDaysAsync"/>
+    public required Func<CancellationToken, Task<int>> FindObjectLockDaysAsync { get; init; }
+
     public required SortSpace SortSpace { get; init; }
 
     /// <summary>The buckets for imports and exports; null if the node has none.</summary>
@@ -124,13 +127,17 @@ public sealed record JobContext
         => WithDeadlineAsync(deadline => Partitions.AskJobsAsync(request, deadline), token);
 
     /// <summary>Lists all jobs of a kind, oldest first.</summary>
-    public async Task<List<Job>> ListJobsAsync(JobKind kind, CancellationToken token)
+    public Task<List<Job>> ListJobsAsync(JobKind kind, CancellationToken token) => ListJobsAsync(kind, "", token);
+
+    /// <param name="table">The name of their source table; empty for all.</param>
+    public async Task<List<Job>> ListJobsAsync(JobKind kind, string table, CancellationToken token)
     {
         List<Job> jobs = [];
         for (int count = -1; count < jobs.Count;)
         {
             count = jobs.Count;
             JobQuery query = new() { Id = jobs.LastOrDefault()?.Id ?? new JobId { Kind = kind }, Limit = int.MaxValue };
+            query.TableName = table;
             jobs.AddRange((await AskCatalogAsync(new JobRequest { Query = query }, token)).Jobs);
         }
 

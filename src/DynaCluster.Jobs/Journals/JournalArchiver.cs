@@ -120,6 +120,11 @@ internal sealed class JournalArchiver(JobContext context, ClusterArchive archive
     private static ArchiveRecord RecordOf(JournalChange change)
     {
         ChangeRecord record = new(change.Record.Span);
+        if (!record.ChangesItem)
+        {
+            return ArchiveRecord.OfUnchanged(record.Keyed.Encoded.ToArray(), change.Index, record.CommitTime);
+        }
+
         ReadOnlyMemory<byte> bytes = change.Record.Memory;
         int newAt = bytes.Length - record.NewImage.Encoded.Length;
         return new ArchiveRecord(default, bytes[newAt..])

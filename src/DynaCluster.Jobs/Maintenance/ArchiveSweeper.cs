@@ -42,12 +42,13 @@ internal sealed class ArchiveSweeper(JobContext context, ClusterArchive archive,
                 .SelectMany(static job => job.FullParts.Count > 0 ? job.FullParts : job.Parts)
                 .Select(static part => (part.Group, part.StartIndex)),
         ];
-        List<ArchiveManifest> copies = await _copies.SweepAsync(catalog, oldMs, token);
+        KeptWindows windows = await KeptWindows.ReadAsync(context, catalog, token);
+        List<ArchiveManifest> copies = await _copies.SweepAsync(windows, oldMs, token);
         ILookup<uint, ulong> times = copies.ToLookup(static copy => copy.Table.Id, static copy => copy.Time);
 
         // Only its manifest says where a window's journal begins. Until it is readable, no journal file is deleted.
-        bool areWindowsKnown = context.Catalog.Current.Tables.Select(static table => table.Definition).All(
-            table => table.RecoveryWindow is not { CopiedAtMs: > 0 } window
+        bool areWindowsKnown = context.Catalog.Current.Tables.Select(static table => table.Definition)
+            .Concat(windows.DeletedTables).All(table => table.RecoveryWindow is not { HasCopy: true } window
                 || times[table.Id].Any(time => time <= window.Since));
         needed.AddRange(
             copies.SelectMany(static copy => copy.Ranges).Select(static range => (range.Group, range.StartIndex)));

@@ -25,8 +25,9 @@ internal sealed class CopySweeper(JobContext context, ClusterArchive archive)
 
     /// <param name="oldMs">Copies that were begun later stay.</param>
     /// <returns>The manifests of the copies that stay, without their lists of files.</returns>
-    public async Task<List<ArchiveManifest>> SweepAsync(CatalogSnapshot catalog, long oldMs, CancellationToken token)
+    public async Task<List<ArchiveManifest>> SweepAsync(KeptWindows windows, long oldMs, CancellationToken token)
     {
+        CatalogSnapshot catalog = windows.Catalog;
         Dictionary<string, (RecoveryWindow, List<Copy>)> known = [];
         List<ArchiveManifest> kept = [];
         _sweeps++;
@@ -38,16 +39,16 @@ internal sealed class CopySweeper(JobContext context, ClusterArchive archive)
             }
 
             string parent = BaseCopies.DirectoryOf(catalog.Recovery.Timeline, id);
-            RecoveryWindow? window = catalog.Find(id)?.Definition.RecoveryWindow;
+            RecoveryWindow? window = windows.Find(id)?.RecoveryWindow;
             (RecoveryWindow? before, List<Copy>? copies) = _known.GetValueOrDefault(parent);
             if (copies is null || !Equals(window, before) || (_sweeps + id) % SweepsPerListing == 0)
             {
                 copies = await ListAsync(parent, copies ?? [], token);
             }
 
-            if (HasWork(catalog, id, copies, oldMs))
+            if (HasWork(windows, id, copies, oldMs))
             {
-                copies = await DeleteAsync(catalog, id, await ListAsync(parent, [], token), oldMs, token);
+                copies = await DeleteAsync(windows, id, await ListAsync(parent, [], token), oldMs, token);
             }
 
             kept.AddRange(copies.Select(static copy => copy.Manifest).OfType<ArchiveManifest>());
@@ -74,22 +75,21 @@ internal sealed class CopySweeper(JobContext context, ClusterArchive archive)
         return copies;
     }
 
-    private bool HasWork(CatalogSnapshot catalog, uint id, List<Copy> copies, long oldMs)
+    private bool HasWork(KeptWindows windows, uint id, List<Copy> copies, long oldMs)
     {
-        (ulong since, ulong start) = FindWindow(catalog, id, copies);
-        return !IsPinned(id) && (since > catalog.Find(id)?.Definition.RecoveryWindow?.Since
+        (ulong since, ulong start) = FindWindow(windows, id, copies);
+        return !IsPinned(id) && (since > windows.Find(id)?.RecoveryWindow.Since
             || copies.Exists(copy => IsUnneeded(id, copy, copies, (since, start), oldMs)));
     }
 
     /// <returns>The copies that stay.</returns>
     private async Task<List<Copy>> DeleteAsync(
-        CatalogSnapshot catalog, uint id, List<Copy> copies, long oldMs, CancellationToken token)
+        KeptWindows windows, uint id, List<Copy> copies, long oldMs, CancellationToken token)
     {
-        (ulong Since, ulong Start) window = FindWindow(catalog, id, copies);
-        if (catalog.Find(id)?.Definition is { } table && window.Since > table.RecoveryWindow?.Since && !IsPinned(id))
+        (ulong Since, ulong Start) window = FindWindow(windows, id, copies);
+        if (windows.Find(id) is { } table && window.Since > table.RecoveryWindow.Since && !IsPinned(id))
         {
-            WindowChange change = new() { TableName = table.Name, Table = id, Since = window.Since };
-            await context.AskCatalogAsync(new JobRequest { Window = change }, token);
+            await context.AskCatalogAsync(new JobRequest { Window = windows.MoveOf(table, window.Since) }, token);
         }
 
         // The catalog now rejects earlier times, so no job can begin to read these copies.
@@ -98,7 +98,7 @@ internal sealed class CopySweeper(JobContext context, ClusterArchive archive)
         {
             if (IsUnneeded(id, copy, copies, window, oldMs) && !IsPinned(id))
             {
-                string parent = BaseCopies.DirectoryOf(catalog.Recovery.Timeline, id);
+                string parent = BaseCopies.DirectoryOf(windows.Catalog.Recovery.Timeline, id);
                 await archive.DiscardAsync($"{parent}/{copy.Name}", token);
             }
             else
@@ -112,15 +112,15 @@ internal sealed class CopySweeper(JobContext context, ClusterArchive archive)
 
     /// <summary>The window keeps the latest copy from before its period, and all later ones.</summary>
     /// <returns>The time of that copy, and the start of the period.</returns>
-    private (ulong Since, ulong Start) FindWindow(CatalogSnapshot catalog, uint id, List<Copy> copies)
+    private (ulong Since, ulong Start) FindWindow(KeptWindows windows, uint id, List<Copy> copies)
     {
-        if (catalog.Find(id)?.Definition is not { RecoveryWindow: { } window } table)
+        if (windows.Find(id) is not { RecoveryWindow: { } window } table)
         {
             return (ulong.MaxValue, 0);
         }
 
         long periodMs = (long)TimeSpan.FromDays(table.RecoveryPeriodDays).TotalMilliseconds;
-        ulong retained = HybridTime.Of(catalog.Recovery.RetentionTimeMs - periodMs);
+        ulong retained = HybridTime.Of(windows.Catalog.Recovery.RetentionTimeMs - periodMs);
         return (
             copies.Select(static copy => copy.Manifest?.Time ?? 0).Where(time => time <= retained)
                 .Append(window.Since).Max(),

@@ -1,6 +1,5 @@
 using DynaCluster.Jobs.Backups;
 using DynaCluster.Jobs.Driving;
-using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 
@@ -40,7 +39,8 @@ internal sealed class FullBackupVerifier(JobContext context)
             int free = OpenMax - verifications.Count(static job => job is { IsActive: true, Source.Backup: null });
             foreach (Job backup in due.Take(free))
             {
-                await BeginAsync(backup, token);
+                await VerifyHandler.BeginAsync(
+                    context, backup, new JobSource { Backup = backup.Id, Full = backup.Backup.Full }, token);
             }
 
             await context.DelayAsync(
@@ -62,22 +62,4 @@ internal sealed class FullBackupVerifier(JobContext context)
     private bool HasPassed(Job since, TimeSpan duration)
         => context.NowMs - since.Id.CreatedAtMs >= duration.TotalMilliseconds
             || context.IsInFuture(since.Id.CreatedAtMs);
-
-    private async Task BeginAsync(Job backup, CancellationToken token)
-    {
-        Job job = new()
-        {
-            Id = context.NewId(JobKind.Verify),
-            Table = backup.Table,
-            Source = new JobSource { Backup = backup.Id, Full = backup.Backup.Full },
-        };
-        try
-        {
-            await context.AskCatalogAsync(new JobRequest { Begin = new BeginJob { Job = job } }, token);
-        }
-        catch (ApiException rejected) when (rejected.Error.Status < 500)
-        {
-            // The backup was deleted, or too many jobs are open. The next round decides again.
-        }
-    }
 }

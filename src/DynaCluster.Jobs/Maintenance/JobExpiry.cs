@@ -51,7 +51,7 @@ internal sealed class JobExpiry(JobContext context, RecoveryPoints points)
             foreach (JobKind kind in Enum.GetValues<JobKind>().Except([JobKind.Unspecified, JobKind.BulkPut]))
             {
                 List<Job> jobs = kind == JobKind.Backup ? backups : await context.Summaries.ListAsync(kind, token);
-                foreach (Job job in Expired(jobs, damaged, nowMs).Where(job => !marks.Contains(job.Id)))
+                foreach (Job job in Expired(jobs, verdicts, nowMs).Where(job => !marks.Contains(job.Id)))
                 {
                     await DeleteAsync(job, token);
                 }
@@ -64,16 +64,16 @@ internal sealed class JobExpiry(JobContext context, RecoveryPoints points)
             + (long)(CatchUpRate * context.Settings.Period).TotalMilliseconds,
         _last is var (timeMs, timestamp) ? timeMs + (long)context.Time.GetElapsedTime(timestamp).TotalMilliseconds : 0);
 
-    private IEnumerable<Job> Expired(List<Job> jobs, HashSet<JobId> damaged, long nowMs)
+    private IEnumerable<Job> Expired(List<Job> jobs, BackupVerdicts verdicts, long nowMs)
     {
-        // Only available backups count, so failing or damaged backups never displace good ones. One that a wrong
+        // Only verified backups count, so a failing or damaged backup never displaces a good one. One that a wrong
         // clock has dated into the future is older than those that were made after the clock was corrected.
         IEnumerable<Job> surplus = jobs
             .Where(static job => job is { Backup.IsScheduled: true, Phase: JobPhase.Completed })
             .OrderByDescending(job => context.IsInFuture(job.Id.CreatedAtMs))
             .GroupBy(static job => job.Table.Id)
             .SelectMany(table => context.Catalog.Current.Find(table.Key)?.Definition.BackupSchedule is { } schedule
-                && table.Where(job => !damaged.Contains(job.Id)).ElementAtOrDefault(^schedule.Keep) is { } oldest
+                && table.Where(verdicts.IsIntact).ElementAtOrDefault(^schedule.Keep) is { } oldest
                 ? table.TakeWhile(job => job != oldest)
                 : []);
         return surplus.Concat(jobs.Where(job => job switch

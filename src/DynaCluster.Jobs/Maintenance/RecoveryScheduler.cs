@@ -1,4 +1,5 @@
 using DynaCluster.Jobs.Driving;
+using DynaCluster.Jobs.Journals;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Time;
 using DynaCluster.Placement.Catalog;
@@ -17,7 +18,7 @@ internal sealed class RecoveryScheduler(JobContext context, RecoveryPoints point
 
     private const int StatusPollTicks = 10;
 
-    private volatile Journals _journals = new(0, 0, []);
+    private volatile Journals _journals = new([], 0, []);
     private volatile bool _copiesWait;
     private volatile bool _backupsWait;
 
@@ -54,7 +55,7 @@ internal sealed class RecoveryScheduler(JobContext context, RecoveryPoints point
                 token);
             JournalState[] states = [.. all.Select(static one => one.Response.State).OfType<JournalState>()];
             _journals = new Journals(
-                states.Select(static one => one.GapTime).Append(0UL).Max(),
+                Array.FindAll(states, static one => one.GapTime != 0),
                 states.Sum(static one => one.ClockResets),
                 JournalState.SumBytes(states));
             points.NoteJournals(all.Select(static one => one.Response.State));
@@ -156,11 +157,20 @@ internal sealed class RecoveryScheduler(JobContext context, RecoveryPoints point
             return Begin(system);
         }
 
-        ulong gap = Math.Max(_journals.GapTime, HybridTime.Of(open.Catalog.Recovery.ForkedAtMs));
-        return open.HasArchive
-            && (window is null ? table.RecoveryPeriodDays > 0 && !isDeleting : window.Since != 0 && window.Since < gap)
-            ? new JobRequest { Window = new() { TableName = table.Name, Table = table.Id, GapTime = gap } }
-            : null;
+        WindowChange change = new() { TableName = table.Name, Table = table.Id };
+        ulong fork = HybridTime.Of(open.Catalog.Recovery.ForkedAtMs);
+        if (window is { Since: > 0 } && window.Since < fork)
+        {
+            // The earlier times are in the old timeline.
+            change.GapTime = Math.Max(fork, window.ContinuousSince + 1);
+        }
+        else
+        {
+            change = JournalGaps.FindUnlisted(table, _journals.WithGaps) ?? change;
+        }
+
+        bool isDue = window is null ? table.RecoveryPeriodDays > 0 && !isDeleting : change.GapTime != 0;
+        return isDue && open.HasArchive ? new JobRequest { Window = change } : null;
     }
 
     private bool NeedsCopy(TableDefinition table)
@@ -185,6 +195,7 @@ internal sealed class RecoveryScheduler(JobContext context, RecoveryPoints point
     {
         Job backup = NewJob(JobKind.Backup, table);
         backup.Backup = new BackupJob { Name = "scheduled", IsScheduled = true };
+        backup.Table.BackupSchedule = table.BackupSchedule;
         return backup;
     }
 
@@ -214,7 +225,7 @@ internal sealed class RecoveryScheduler(JobContext context, RecoveryPoints point
     private static JobRequest Begin(Job job) => new() { Begin = new BeginJob { Job = job } };
 
     /// <summary>The journal states of all groups together.</summary>
-    private sealed record Journals(ulong GapTime, long ClockResets, Dictionary<uint, long> Bytes);
+    private sealed record Journals(JournalState[] WithGaps, long ClockResets, Dictionary<uint, long> Bytes);
 
     /// <summary>What the decisions for all tables need of one catalog.</summary>
     private sealed class OpenJobs(CatalogSnapshot catalog)

@@ -38,15 +38,16 @@ internal sealed class ClockRecovery(JobContext context)
         }
     }
 
-    /// <summary>Waits until a table has a base copy that began after this many clock resets.</summary>
+    /// <summary>Waits until a table has a base copy for a time, which began after this many clock resets.</summary>
     /// <returns>Null if the table or its point-in-time recovery is gone; its files may still be enough.</returns>
-    public async Task<RecoveryWindow?> WaitForCopyAsync(uint table, uint resets, CancellationToken token)
+    public async Task<RecoveryWindow?> WaitForCopyAsync(uint table, ulong time, uint resets, CancellationToken token)
     {
         while (true)
         {
             Task replaced = context.Catalog.Replaced;
             RecoveryWindow? window = context.Catalog.Current.Find(table)?.Definition.RecoveryWindow;
-            if (window is null || (window.CopiedAtMs != 0 && window.ClockResets >= resets))
+            if (window is null || time <= window.OpenGap?.From
+                || (window.CopiedAtMs != 0 && window.ClockResets >= resets))
             {
                 return window;
             }

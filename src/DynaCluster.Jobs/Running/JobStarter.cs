@@ -50,7 +50,8 @@ internal sealed class JobStarter(JobContext context, JournalArchiver journals, A
     }
 
     private static string WayOut(Job job)
-        => $"To delete the table without a backup, run `dyna backup cancel {job.Id.Name}`.";
+        => "If the disk is low, `dyna changes discard journal` lets the table go, and keeps its archived history. "
+            + $"To delete it without a backup or history, run `dyna backup cancel {job.Id.Name}`.";
 
     private async Task StartLiveAsync(Job job, PartitionMap map, CancellationToken token)
     {
@@ -122,29 +123,33 @@ internal sealed class JobStarter(JobContext context, JournalArchiver journals, A
 
     private async Task StartPointInTimeAsync(Job job, PartitionMap map, CancellationToken token)
     {
-        if (job.Backup is not null
-            && context.Catalog.Current.Find(job.Table.Id)?.Definition.RecoveryWindow is { CopiedAtMs: 0 })
+        if (job.Backup is not null && WindowOf(job) is { CopiedAtMs: 0 })
         {
             JobNote note = new() { Id = job.Id, Phase = job.Phase };
             note.Delay = $"The deletion waits for a base copy of the table. {WayOut(job)}";
             await context.AskCatalogAsync(new JobRequest { Note = note }, token);
+            if (await TryEndAtGapAsync(job, map, token))
+            {
+                return;
+            }
         }
 
         (JournalResponse[] groups, bool wasAhead) = await _clocks.SettleAsync(map, token);
-        RecoveryWindow? window = await _clocks.WaitForCopyAsync(
-            job.Table.Id, job.Backup is not null || job.Source.IsLatest ? ClockRecovery.CountResets(groups) : 0, token);
+        RecoveryWindow? window = await (job.Backup is not null || job.Source.IsLatest
+            ? _clocks.WaitForCopyAsync(job.Table.Id, ulong.MaxValue, ClockRecovery.CountResets(groups), token)
+            : _clocks.WaitForCopyAsync(job.Table.Id, job.Time, 0, token));
         job.ExpectedBytes = await EstimateAsync(job, token);
         if (job.Backup is not null)
         {
             // The table is dropped when this phase ends. A transaction that is settled after the drop writes nothing.
             await FixTimeAsync(job, map, token);
             await Task.WhenAll(map.Owners.Select(one => journals.ResolveAsync(one.Group, one.Epoch, job.Time, token)));
-            await CheckBeforeDropAsync(job, window, token);
+            await CheckBeforeDropAsync(job, window, map, token);
         }
         else if (job.Source.IsLatest)
         {
             // The latest time must include the writes that a wrong clock has dated later than the request.
-            ulong least = Math.Max(window?.Since ?? 0, window?.ResumedAt ?? 0);
+            ulong least = Math.Max(window?.ContinuousSince ?? 0, window?.ResumedAt ?? 0);
             least = wasAhead ? Math.Max(least, groups.Max(static group => group.Clock) + 1) : least;
             least = HybridTime.Of(HybridTime.CeilingMilliseconds(least));
             job.Time = context.IsInFuture(HybridTime.Milliseconds(job.Time)) // the window began in the future
@@ -153,9 +158,34 @@ internal sealed class JobStarter(JobContext context, JournalArchiver journals, A
         }
     }
 
+    private RecoveryWindow? WindowOf(Job job) => context.Catalog.Current.Find(job.Table.Id)?.Definition.RecoveryWindow;
+
+    /// <summary>Waits for the base copy after changes that an operator has given up. If the disk is too low for it, the
+    /// table goes anyway, because that frees space. Its backup and history then end before the gap.</summary>
+    /// <returns>False if the backup can have the latest time.</returns>
+    private async Task<bool> TryEndAtGapAsync(Job job, PartitionMap map, CancellationToken token)
+    {
+        // A gap without length stands for a damaged file, and the table may be the only copy.
+        while (WindowOf(job) is { OpenGap: { } gap } window && gap.From < gap.GivenUpAt)
+        {
+            bool isCopyStuck = context.Catalog.Current.Jobs.Any(
+                other => other is { BaseCopy: not null, Delay.Length: > 0 } && other.Table.Id == job.Table.Id);
+            if (isCopyStuck && (await _clocks.SettleAsync(map, token)).Groups.Any(static group => group.IsDiskLow))
+            {
+                job.Time = gap.From;
+                await CheckBeforeDropAsync(job, window, map, token);
+                return true;
+            }
+
+            await context.DelayAsync(context.Settings.Tick, token);
+        }
+
+        return false;
+    }
+
     /// <summary>Reads the files from which a system backup will be made. If one is missing or damaged, the table is
     /// the only copy, so it stays until a new base copy is complete.</summary>
-    private async Task CheckBeforeDropAsync(Job job, RecoveryWindow? window, CancellationToken token)
+    private async Task CheckBeforeDropAsync(Job job, RecoveryWindow? window, PartitionMap map, CancellationToken token)
     {
         try
         {
@@ -169,7 +199,15 @@ internal sealed class JobStarter(JobContext context, JournalArchiver journals, A
             || context.NowMs - window?.CopiedAtMs > context.Settings.SweepInterval.TotalMilliseconds)
         {
             context.Log.DeletedTableCopied(job.Table.Name, damage.Message);
-            WindowChange restart = new() { TableName = job.Table.Name, Table = job.Table.Id, GapTime = job.Time };
+            // The restores that need the damaged file fail, but other times stay restorable.
+            WindowChange restart = new() { TableName = job.Table.Name, Table = job.Table.Id };
+            (restart.GapFrom, restart.GapTime) = (job.Time, job.Time);
+            if (context.Catalog.Current.Find(job.Table.Id) is { } table) // the file may have been given up just now
+            {
+                JournalResponse[] groups = (await _clocks.SettleAsync(map, token)).Groups;
+                restart = JournalGaps.FindUnlisted(table.Definition, groups.Select(static one => one.State)) ?? restart;
+            }
+
             await context.AskCatalogAsync(new JobRequest { Window = restart }, token);
             throw;
         }

@@ -9,8 +9,10 @@ public sealed class BackupsGrpc : Protocol.Backups.BackupsBase
 {
     private readonly BackupsService _service;
     private readonly JournalService _journal;
+    private readonly DiscardService _discards;
 
-    internal BackupsGrpc(BackupsService service, JournalService journal) => (_service, _journal) = (service, journal);
+    internal BackupsGrpc(BackupsService service, JournalService journal, DiscardService discards)
+        => (_service, _journal, _discards) = (service, journal, discards);
 
     public override Task<ArchiveStatusResponse> ArchiveStatus(ArchiveStatusRequest request, ServerCallContext context)
         => request.ChecksFiles
@@ -29,6 +31,13 @@ public sealed class BackupsGrpc : Protocol.Backups.BackupsBase
 
     public override Task<JobsResponse> SetDefaultProtection(DefaultProtection request, ServerCallContext context)
         => _service.AskAsync(new JobRequest { DefaultProtection = request }, context.CancellationToken);
+
+    public override Task<JobsResponse> DiscardHistory(JobId request, ServerCallContext context)
+        => _service.AskAsync(new JobRequest { DiscardHistory = request }, context.CancellationToken);
+
+    public override Task<DiscardChangesResponse> DiscardChanges(
+        DiscardChangesRequest request, ServerCallContext context)
+        => _discards.DiscardAsync(request, context.CancellationToken);
 
     public override Task<JobsResponse> BeginRewind(RewindWindow request, ServerCallContext context)
         => BeginAimedRewind(new AimedRewind { Window = request }, context);

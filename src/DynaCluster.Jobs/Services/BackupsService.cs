@@ -62,6 +62,7 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
             ArchiveStatusResponse status = await StatusAsync(token);
             status.MissingFiles.Add(await new ArchiveFileCheck(context, archive).RunAsync(status, token));
             status.CheckedFiles = true;
+            status.ObjectLockDays = await context.FindObjectLockDaysAsync(token);
             return status;
         },
         static refusal => new ArchiveStatusResponse { Refusal = refusal });
@@ -278,13 +279,24 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
     private TableProtection Describe(TableDefinition table, JournalStatus journals)
     {
         long earliest = RecoveryFacts.EarliestMs(table, context.Time.GetUtcNow());
+        long staleMs = (long)context.Settings.StaleAge.TotalMilliseconds;
+        long intervalMs = Math.Min(table.BackupSchedule?.IntervalMs ?? 0, context.NowMs);
         return new TableProtection
         {
             TableName = table.Name,
+            TableId = table.Id,
+            IsOverdue = table.BackupSchedule is { } schedule && table.Status != TableStatus.Creating
+                && (schedule.LastAtMs == 0 ? schedule.FirstAtMs : schedule.LastAtMs + intervalMs) is > 0 and var dueMs
+                && context.NowMs - dueMs > staleMs,
+            CompletedSinceMs = table.BackupSchedule is null ? 0 : context.NowMs - (2 * intervalMs) - staleMs,
+            NeededLockDays = table.BackupSchedule is { IsIncremental: true, Keep: var keep }
+                ? (long)Math.Ceiling(Limits.FullBackupAgeMax.TotalDays
+                    + ((double)keep * intervalMs / TimeSpan.MillisecondsPerDay))
+                : 0,
             RecoveryPeriodDays = table.RecoveryPeriodDays,
             Window = table.RecoveryWindow,
             EarliestMs = earliest,
-            LatestMs = journals.LatestMs(earliest),
+            LatestMs = RecoveryFacts.LatestMs(table, journals.LatestMs(earliest)),
             JournalBytes = journals.BytesOf(table.Id),
             Schedule = table.BackupSchedule,
             IsStale = earliest != 0
@@ -330,10 +342,12 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
 
         CatalogSnapshot catalog = context.Catalog.Current;
         TableDefinition? live = catalog.Find(selection.TableName)?.Definition;
-        TableDefinition? deleted = catalog.AwaitingSystemBackup().LastOrDefault(one => one.Name == selection.TableName
-            && selection.TimeMs >= one.CreatedAtMs && (live is null || selection.TimeMs < live.CreatedAtMs));
-        TableDefinition table = deleted ?? live
-            ?? throw new ApiException(ApiErrors.BackupTableNotFound(selection.TableName));
+        if (await new DeletedTables(context).FindAsync(selection, live, token) is { } history)
+        {
+            return DeletedTables.Select(history, selection, history.Backup.Source.Timeline);
+        }
+
+        TableDefinition table = live ?? throw new ApiException(ApiErrors.BackupTableNotFound(selection.TableName));
         Outcome<long> time = RecoveryFacts.CheckTime(table, selection.TimeMs, context.Time.GetUtcNow(), false);
         ApiError? error = time.Error;
         if (error is null && selection is { TimeMs: > 0, AllowsInexact: false })
@@ -351,7 +365,6 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
             {
                 Timeline = catalog.Recovery.Timeline,
                 IsLatest = selection.TimeMs == 0,
-                IsLost = deleted is not null, // the catalog no longer has the table
                 AllowsInexact = selection.AllowsInexact,
             },
         };

@@ -42,7 +42,7 @@ public sealed class JobService
         Service = new BackupsService(context, Archive, Sources);
         Keys = new ArchiveKeyService(context, Archive);
         Journal = new JournalService(context, Sources, Service);
-        Grpc = new BackupsGrpc(Service, Journal);
+        Grpc = new BackupsGrpc(Service, Journal, new DiscardService(context));
         Driver = new JobDriver(
             context,
             [
@@ -55,6 +55,7 @@ public sealed class JobService
                 new RecoveryScheduler(context, Points).Tasks,
                 new JobExpiry(context, Points).Tasks,
                 new FullBackupVerifier(context).Tasks,
+                new ScheduledBackupVerifier(context).Tasks,
                 new RetainedRulesExpiry(context).Tasks,
                 Sweeper.Tasks,
                 new ArchiveEncryptor(context, Archive, guard).Tasks,

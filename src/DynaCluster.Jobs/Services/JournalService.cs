@@ -102,6 +102,7 @@ internal sealed class JournalService(JobContext context, ArchiveSources sources,
             FromMs = request.Window.FromMs,
             ToMs = request.Window.ToMs,
             AllowsGlobal = request.Window.AllowsGlobal,
+            AllowsPartial = request.Window.AllowsPartial,
             Caller = caller.Policies,
             Aim = aim.Value,
         };
@@ -133,9 +134,8 @@ internal sealed class JournalService(JobContext context, ArchiveSources sources,
         ThrowIfAny((await JournalStatus.ReadAsync(context.Partitions, recovery, token)).CheckExact(window));
     }
 
-    /// <summary>A rewind does not run twice. The second job would lack the tombstones of the first, and revive the
-    /// items that were deleted again while that one ran (hazard X11). The exception is a job that was denied
-    /// items, if the caller or the policies differ now.</summary>
+    /// <summary>A rewind does not run twice, so that a repeated command only waits for it. The exception is a job that
+    /// was denied items, if the caller or the policies differ now.</summary>
     private async Task<Job?> FindSameAsync(Job job, CancellationToken token)
         => (await context.ListJobsAsync(JobKind.Rewind, token)).FindLast(other
             => (other.IsActive || other.Phase == JobPhase.Completed) && other.Table.Id == job.Table.Id
@@ -152,7 +152,8 @@ internal sealed class JournalService(JobContext context, ArchiveSources sources,
 
     private HistoryResponse PeriodOf(HistoryRequest request, TableDefinition table)
     {
-        (long earliest, long latest) = (RecoveryFacts.EarliestMs(table, context.Time.GetUtcNow()), context.NowMs + 1);
+        long earliest = RecoveryFacts.ContinuousMs(table, context.Time.GetUtcNow());
+        long latest = context.NowMs + 1;
         long to = request.ToMs == 0 ? latest : Math.Min(request.ToMs, latest);
         ThrowIfAny(request is { FromMs: not 0, ToMs: not 0 } && request.FromMs >= request.ToMs ? ApiErrors.WindowEmpty
             : to <= earliest || request.FromMs >= latest ? ApiErrors.WindowNotRecorded(earliest, latest)

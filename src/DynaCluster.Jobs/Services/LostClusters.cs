@@ -52,6 +52,11 @@ internal sealed partial class LostClusters(ClusterArchive archive, CatalogSnapsh
             return await SelectBackupAsync(timeline, backup, token);
         }
 
+        if (selection.Deleted is { } deleted)
+        {
+            return await SelectHistoryAsync(timeline, deleted, selection, token);
+        }
+
         ArchivedCatalog? catalog = await ReadCatalogAsync(timeline, [], token);
         LostTable? lost = catalog?.Tables.FirstOrDefault(table => table.Name == selection.TableName) is { } table
             ? await DescribeAsync(timeline, table, token)
@@ -61,6 +66,7 @@ internal sealed partial class LostClusters(ClusterArchive archive, CatalogSnapsh
                 ? throw new ApiException(ApiErrors.RecoveryUnavailable(selection.TableName))
             : time < lost.EarliestMs || time > lost.LatestMs
                 ? throw new ApiException(ApiErrors.InvalidRecoveryTime(false, lost.EarliestMs, lost.LatestMs))
+            : RecoveryFacts.CheckGaps(lost.Table, time, isExport: false) is { } gap ? throw new ApiException(gap)
             : new Job
             {
                 Table = lost.Table,
@@ -120,6 +126,19 @@ internal sealed partial class LostClusters(ClusterArchive archive, CatalogSnapsh
         throw ArchiveDamagedException.Missing($"{timeline}/backups/{backup.Name}/{Manifests.Backup}");
     }
 
+    /// <summary>Nothing in a lost cluster expires, so the history is as old as the files that it had left.</summary>
+    private async Task<Job> SelectHistoryAsync(
+        string timeline, JobId id, ArchiveSelection selection, CancellationToken token)
+    {
+        string directory = (await SelectBackupAsync(timeline, id, token)).Source.Directory;
+        ArchiveManifest manifest = await Manifests.ReadAsync(archive, $"{directory}/{Manifests.Backup}", token);
+        Job backup = new() { Id = id, Phase = JobPhase.Completed, Table = manifest.Table, Time = manifest.Time };
+        backup.Backup = manifest.Backup;
+        return manifest.Table.Name == selection.TableName && DeletedHistory.Of(backup, nowMs: 0) is { } history
+            ? DeletedTables.Select(history, selection, string.Join('/', directory.Split('/')[..2]))
+            : throw new ApiException(ApiErrors.HistoryMissing(selection.TableName, id.Name));
+    }
+
     private async Task<LostCluster> DescribeAsync(string timeline, List<LostCluster> earlier, CancellationToken token)
     {
         LostCluster cluster = new() { Timeline = timeline };
@@ -169,7 +188,7 @@ internal sealed partial class LostClusters(ClusterArchive archive, CatalogSnapsh
     private async Task<LostTable> DescribeAsync(string timeline, TableDefinition table, CancellationToken token)
     {
         LostTable lost = new() { Table = table };
-        if (table.RecoveryWindow is not { CopiedAtMs: > 0 } window)
+        if (table.RecoveryWindow is not { HasCopy: true } window)
         {
             return lost;
         }
@@ -183,7 +202,7 @@ internal sealed partial class LostClusters(ClusterArchive archive, CatalogSnapsh
         }
 
         lost.EarliestMs = HybridTime.CeilingMilliseconds(window.Since);
-        lost.LatestMs = Math.Max(lost.EarliestMs, HybridTime.Milliseconds(latest));
+        lost.LatestMs = Math.Max(lost.EarliestMs, RecoveryFacts.LatestMs(table, HybridTime.Milliseconds(latest)));
         return lost;
     }
 

@@ -80,6 +80,12 @@ public static partial class ApiErrors
         "Credential must have exactly 5 slash-delimited elements, e.g. keyid/date/region/service/term, "
         + $"got '{credential}'");
 
+    /// <param name="url">An endpoint of the other region; empty if none is known.</param>
+    public static ApiError SignedForOtherRegion(string other, string url, string own) => InvalidSignature(
+        $"Credential should be scoped to a valid region, not '{other}'. This endpoint belongs to {own}. Send the "
+        + $"request to an endpoint of {other}{(url.Length > 0 ? $", such as {url}" : "")}, or set the client's region "
+        + $"to {own}. The server options --route-by-region and --accept-other-regions allow such requests.");
+
     /// <param name="said">Day, region, service and terminator.</param>
     /// <param name="wanted">The same as they should be.</param>
     public static ApiError ScopeWrong(string[] said, string[] wanted, string time) => InvalidSignature(

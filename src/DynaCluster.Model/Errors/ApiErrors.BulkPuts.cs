@@ -15,6 +15,8 @@ public static partial class ApiErrors
     public static ApiError BulkPutOfGlobalTable { get; } = Validation(
         "StartBulkPutItems does not support global tables. Use `dyna import` instead.");
 
+    public static ApiError BulkPutEnded { get; } = Unavailable("The bulk put has ended.");
+
     public static ApiError BulkPutKeyMismatch { get; } = Validation(
         "S3SseKmsKeyId is required if S3SseAlgorithm is KMS, and not allowed otherwise.");
 

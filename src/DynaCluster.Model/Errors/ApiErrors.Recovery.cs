@@ -61,6 +61,24 @@ public static partial class ApiErrors
         + $"nearest exact times are {TimeText(beforeMs)} and {TimeText(afterMs)}. To accept the risk, use "
         + "`dyna backup restore --inexact`.");
 
+    /// <param name="afterMs">0 if no later time is restorable yet.</param>
+    public static ApiError RecoveryTimeInGap(bool isExport, long beforeMs, long afterMs) => new(
+        isExport ? "InvalidExportTimeException" : "InvalidRestoreTimeException",
+        400,
+        $"The table's journal has a gap after {TimeText(beforeMs)}. Choose that time or an earlier one, or "
+        + (afterMs == 0 ? "wait for the table's next base copy." : $"one from {TimeText(afterMs)} on."));
+
+    public static ApiError HistoryMissing(string table, string id) => Validation(
+        $"No deleted table {table} with the id {id} has a history. `dyna backup status` lists those that do.");
+
+    /// <param name="deleted">The deleted tables that have a history, newest first.</param>
+    public static ApiError NameReused(string table, IEnumerable<(string Id, long EarliestMs, long LatestMs)> deleted)
+        => Validation(
+            $"Several tables have had the name {table}, so choose the deleted one: "
+            + string.Join("; ", deleted.Take(5).Select(static one
+                => $"--deleted {one.Id} has the times from {TimeText(one.EarliestMs)} to {TimeText(one.LatestMs)}"))
+            + ". `dyna backup status` lists all of them.");
+
     /// <summary>Formats Unix milliseconds as in ISO 8601.</summary>
     public static string TimeText(long unixMs) => DateTimeOffset.FromUnixTimeMilliseconds(unixMs)
         .ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);

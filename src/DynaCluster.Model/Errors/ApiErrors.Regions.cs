@@ -138,6 +138,14 @@ public static partial class ApiErrors
         $"Table {table} has a replica in {region}. Delete the replica first, or add --lost if that region's data is "
         + "permanently lost.");
 
+    public static ApiError RegionDrains(string region, string table) => ResourceInUse(
+        $"The deleted replica of table {table} in {region} may have writes that the others lack. Wait until it is "
+        + $"gone, or give them up with `dyna changes discard replica {table} --of {region}`.");
+
+    public static ApiError ReplicaNotDeleted(string table, string region) => Validation(
+        $"Table {table} has no replica in {region} that is being deleted. Delete the replica first, or name its "
+        + "region with --of.");
+
     public static ApiError NoGlobalTable(string table) => Validation($"{table} is not a global table.");
 
     private static string NoSuchGlobalTable(string table) => $"Global table with name: '{table}' does not exist.";

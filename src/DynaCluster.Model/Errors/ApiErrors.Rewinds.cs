@@ -22,6 +22,10 @@ public static partial class ApiErrors
         "The table has replicas in other regions, so a rewind can win over a write that is still on its way from "
         + "there. To accept that, run the rewind with --allow-global.");
 
+    public static ApiError RewindPartial { get; } = Validation(
+        "The rewind would leave some items alone, so it could undo only a part of a transaction. Nothing was changed. "
+        + "The preview lists these items. To accept that, run the rewind with --allow-partial.");
+
     public static ApiError RewindEnded { get; } = Validation("The rewind has ended or was cancelled.");
 
     public static ApiError RewindAwaitsRegions { get; } = Unavailable(

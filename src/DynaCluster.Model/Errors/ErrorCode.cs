@@ -88,4 +88,7 @@ public enum ErrorCode : uint
 
     /// <summary>A table will serve strongly consistent reads of its GSIs soon.</summary>
     IndexesNotConsistentYet = 31,
+
+    /// <summary>A write was rejected for lack of disk space. Nothing was changed.</summary>
+    DiskLow = 32,
 }

@@ -59,6 +59,10 @@ public sealed class TableSchema
     /// <summary>The table is sealed, a mirror or read-only: it rejects clients' writes and strong reads.</summary>
     public bool IsClosed { get; init; }
 
+    /// <summary>A user has deleted this replica of a global table, so it rejects clients' writes. It is dropped when
+    /// the other regions have the earlier ones.</summary>
+    public bool IsDraining { get; init; }
+
     /// <summary>A stretch cluster uses the GSIs only to validate writes and to count their units.</summary>
     public bool OmitsIndexEntries { get; init; }
 
@@ -86,6 +90,9 @@ public sealed class TableSchema
 
     /// <summary>Null unless the running rewind restores only some attributes.</summary>
     public RewoundAttributes? RewoundAttributes { get; init; }
+
+    /// <summary>Identifies the table's running bulk put; 0 if there is none.</summary>
+    public uint BulkPut { get; init; }
 
     /// <summary>Whether a deleted key keeps the version timestamp of its delete.</summary>
     public bool KeepsTombstones => Replication is not null || Rewind != 0;

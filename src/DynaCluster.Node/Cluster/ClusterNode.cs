@@ -62,6 +62,7 @@ public sealed class ClusterNode : INodeEnvironment, IAsyncDisposable
             Elasticity = settings.Elasticity,
             Site = settings.Site,
             HoldsLevel = settings.HoldsLevel,
+            HasFixedAddress = settings.NodePort.Port != 0,
             Components = components,
         };
         settings.Keys.Required = () => _context.Catalog.Current.Cluster.Encryption?.Generation ?? 0;

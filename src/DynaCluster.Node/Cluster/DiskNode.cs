@@ -72,6 +72,11 @@ public sealed class DiskNode
         _caches = opened.AddDisposable(new CacheShares(_resources, settings.CachesRows, settings.Random));
         _store = opened.AddDisposable(
             SegmentLogStore.Open(Path.Combine(folder, "raftlog"), sync: true, _shares.LogSegmentBytes, settings.Keys));
+        foreach ((string path, int offset) in _store.Discarded)
+        {
+            member.Events.TornWriteDiscarded(path, offset);
+        }
+
         _log = new NodeLog(_store, member.Fatal)
         {
             Time = time,

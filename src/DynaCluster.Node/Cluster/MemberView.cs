@@ -24,6 +24,8 @@ internal sealed class MemberView(
 
     public PartitionMap? Map => member.Catalog.Current.Map;
 
+    public bool HasSafeguards => member.Catalog.Current.HasSafeguards;
+
     public bool IsIsolated => fitness.Reach.IsIsolated;
 
     public TableDefinition? FindTable(string name) => member.Catalog.Current.Find(name)?.Definition;

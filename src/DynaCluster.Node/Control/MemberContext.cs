@@ -36,6 +36,9 @@ internal sealed record MemberContext(
     /// <summary>The node announces the cluster's feature level instead of its own.</summary>
     public required bool HoldsLevel { get; init; }
 
+    /// <summary>False if the system has chosen the node's port, which a stranger may have used before.</summary>
+    public bool HasFixedAddress { get; init; } = true;
+
     /// <summary>Everything that has been opened or started, for the stop.</summary>
     public ComponentStack Components { get; init; } = new();
 

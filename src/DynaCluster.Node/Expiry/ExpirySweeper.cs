@@ -3,6 +3,7 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Protocol;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Entries;
 using DynaCluster.Storage.Records;
@@ -83,7 +84,7 @@ internal sealed class ExpirySweeper : BackgroundTask
         long end = Now() + 1;
         foreach (TableEntry entry in _catalog.Current.Tables.Expiring)
         {
-            if (_core.Schemas.Find(entry.Schema.Id) is { Ttl: { } ttl, IsClosed: false } schema
+            if (_core.Schemas.Find(entry.Schema.Id) is { Ttl: { } ttl, IsClosed: false, IsDraining: false } schema
                 && !_floors.IsAbove(schema.Id, ttl.Generation, end, end + QuietSecondsMax))
             {
                 long begin = Math.Max(_floors.Begin(schema.Id, ttl.Generation, end), end - 1 - Limits.TtlAgeMaxSeconds);
@@ -94,6 +95,12 @@ internal sealed class ExpirySweeper : BackgroundTask
         while (walks.TryDequeue(out TableWalk? walk))
         {
             long begun = _core.Time.GetTimestamp();
+            if (_core.Disk.FindBlocker(walk.Schema, addsData: false) != ChangeConsumer.Unspecified)
+            {
+                _floors.Lower(walk.Schema.Id, walk.Ttl.Generation, walk.Seconds); // the deletes would free nothing
+                continue;
+            }
+
             if (!await StepAsync(walk))
             {
                 continue;

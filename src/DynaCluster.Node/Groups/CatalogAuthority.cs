@@ -226,6 +226,8 @@ internal sealed class CatalogAuthority(
             => OfTable(RegionRules.MergeTable(edit, request.MergeTable, now, random)),
         CatalogRequest.ChangeOneofCase.EndDisassociation => (edit, _, _)
             => RegionRules.EndDisassociation(edit, request.EndDisassociation),
+        CatalogRequest.ChangeOneofCase.EndDrain => (edit, now, _)
+            => OfTable(RegionRules.EndDrain(edit, request.EndDrain, now)),
         CatalogRequest.ChangeOneofCase.Handover => (edit, now, _) => RegionRules.HandOver(edit, request.Handover, now),
         CatalogRequest.ChangeOneofCase.PromoteTable => (edit, _, _)
             => OfTable(RegionRules.PromoteTable(edit, request.PromoteTable)),

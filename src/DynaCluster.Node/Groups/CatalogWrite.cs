@@ -27,6 +27,7 @@ internal sealed class CatalogWrite(CatalogRule rule, int bytes, ILogger events) 
         var edit = new CatalogEdit(lookup);
         Outcome<CatalogResponse> outcome = rule(edit, evaluation.Now, evaluation.Random);
         FeatureGates.RaiseToLowest(edit);
+        FeatureGates.StartPassiveFeatures(edit);
         if (outcome.Error is not null || !new CatalogInvariants(new CatalogEdit(lookup), events).Allows(edit))
         {
             Refuse(outcome.Error ?? ApiErrors.InternalFailure);

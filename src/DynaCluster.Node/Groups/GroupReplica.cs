@@ -165,6 +165,7 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
         BackfillRequest backfill => ReadAsync(backfill.Table, backfill, (_, query) => Report(query)),
         ReplicationRequest replication => AnswerAsync(Regions.AnswerAsync(replication, token).AsTask()),
         JournalRequest journal => AnswerAsync(GroupJournal.AnswerAsync(core, journal, token)),
+        DiscardRequest discard => AnswerAsync(new ChangeDiscarder(this).DiscardAsync(discard, token)),
         RewindRequest rewind => AnswerAsync(Sequencer.SubmitAsync(new RewindWrite(rewind)).WaitAsync(token)),
         ItemPageRequest page => ReadPageAsync(page, token),
         WatchRequest watch => WatchAsync(watch, token),

@@ -70,9 +70,10 @@ public sealed class PartitionService(
                 return RejectRange(replica, request);
             }
 
-            if (request.NeedsRoom && LacksDiskSpace(replica))
+            // Only the leader rejects a write for lack of space. A follower redirects the caller instead.
+            if (!request.IsRead && replica.IsServing && replica.Core.Disk.Check(request) is { } full)
             {
-                return request.Refused(RequestErrors.Refused(ApiErrors.DiskNearlyFull()));
+                return request.Refused(RequestErrors.Refused(full));
             }
 
             if (request is WriteRequest or TransactRequest or LocksRequest { NeedsZones: true }
@@ -164,12 +165,6 @@ public sealed class PartitionService(
 
         return response;
     }
-
-    /// <summary>
-    /// Whether the group lacks disk space for writes that add data. Only the leader rejects them; a follower redirects
-    /// the caller instead.
-    /// </summary>
-    private static bool LacksDiskSpace(GroupReplica replica) => replica.IsServing && replica.Core.LacksDiskSpace;
 
     private IGroupAnswer RejectRange(GroupReplica replica, IGroupRequest request)
     {

@@ -25,9 +25,6 @@ internal sealed class ChangeLogMaintainer(ReplicaTable replicas, StreamCatalogMa
 
     private readonly Dictionary<uint, (long Epoch, long PolledAtMs, TrimSchedule Schedule)> _schedules = [];
 
-    /// <summary>The tables whose early trim is logged. A group's entry ends when its disks have space again.</summary>
-    private readonly HashSet<(uint Group, uint Table)> _reported = [];
-
     protected override async Task ActAsync()
     {
         await Task.Delay(parts.Groups.Streams.KeepingPause, parts.Time, Stopping);
@@ -59,13 +56,11 @@ internal sealed class ChangeLogMaintainer(ReplicaTable replicas, StreamCatalogMa
             }
 
             await replica.Regions.KeepAsync(Stopping);
-            bool isDiskLow = replica.Core.IsDiskLow;
-            _reported.RemoveWhere(one => !isDiskLow && one.Group == replica.Group);
             long nowMs = replica.Core.Clock.GetUtcNow().ToUnixTimeMilliseconds();
             TrimSchedule schedule = await ScheduleOfAsync(replica, nowMs);
-            foreach (TableSchedule[] tables in schedule.FindDue(nowMs, isDiskLow).Chunk(TrimsPerEntry))
+            foreach (TableSchedule[] tables in schedule.FindDue(nowMs, replica.Core.Disk.IsLow).Chunk(TrimsPerEntry))
             {
-                foreach ((TableSchedule table, bool isAwaited) in await VisitAsync(replica, tables, isDiskLow))
+                foreach ((TableSchedule table, bool isAwaited) in await VisitAsync(replica, tables))
                 {
                     schedule.NoteVisit(table, await ReadResultAsync(replica, table, isAwaited), nowMs);
                 }
@@ -99,7 +94,7 @@ internal sealed class ChangeLogMaintainer(ReplicaTable replicas, StreamCatalogMa
 
     /// <returns>The tables whose trims have succeeded or were not needed. The others stay due.</returns>
     private async Task<List<(TableSchedule Table, bool IsAwaited)>> VisitAsync(
-        GroupReplica replica, TableSchedule[] tables, bool isDiskLow)
+        GroupReplica replica, TableSchedule[] tables)
     {
         List<(TableSchedule Table, bool IsAwaited, ChangeTrim? Trim)> visits = [];
         foreach (TableSchedule one in tables)
@@ -120,10 +115,6 @@ internal sealed class ChangeLogMaintainer(ReplicaTable replicas, StreamCatalogMa
         ChangeAnswer[] answers = await Task.WhenAll(visits.Select(one => one.Trim is null
             ? Task.FromResult(new ChangeAnswer(null))
             : replica.Sequencer.SubmitAsync(one.Trim))).WaitAsync(Stopping);
-        foreach (TableSchedule one in tables.Where(one => isDiskLow && one.HasChanges))
-        {
-            await TrimEarlyAsync(replica, one.Table);
-        }
 
         return [.. visits.Where((_, at) => answers[at].Error is null).Select(static one => (one.Table, one.IsAwaited))];
     }
@@ -134,30 +125,6 @@ internal sealed class ChangeLogMaintainer(ReplicaTable replicas, StreamCatalogMa
             isAwaited,
             replica.Retention.ShardDeadlines(one.Table, parts.Groups.Streams.ShardDuration)
                 .GetValueOrDefault(one.Table, long.MaxValue)));
-
-    /// <summary>Gives up the records that only a longer retention keeps, so that they do not stop writes.</summary>
-    private async Task TrimEarlyAsync(GroupReplica replica, uint table)
-    {
-        (ChangeRetention whole, ChangeRetention shortened) = (replica.Retention, replica.Retention.Shortened());
-        if (!await replica.Core.Reads.RunAsync(
-            table, () => whole.RetentionOf(table) is not null && shortened.NextMark(table) > whole.NextMark(table)))
-        {
-            return;
-        }
-
-        // Reported first, because a trim with an unknown outcome may have deleted the records too.
-        replica.Core.Metrics.StreamTrimmedEarly();
-        if (_reported.Add((replica.Group, table)))
-        {
-            replica.Core.Events.StreamTrimmedEarly(streams.NameOf(table), replica.Group);
-        }
-
-        ChangeTrim trim = new(table, ChangeTrim.Everything, shortened);
-        if (await PrepareAsync(replica, table, trim))
-        {
-            await replica.Sequencer.SubmitAsync(trim).WaitAsync(Stopping);
-        }
-    }
 
     /// <returns>Whether the trim deletes something, and nothing that a region, Kinesis or the journal needs.</returns>
     private static async Task<bool> PrepareAsync(GroupReplica replica, uint table, ChangeTrim trim)

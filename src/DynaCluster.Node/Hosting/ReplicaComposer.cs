@@ -37,7 +37,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
     private static readonly SchemaEffect[] s_schemaEffects =
     [
         ExpiryGenerations.Change, ShippingPositions.Change, Tombstones.Change, StreamShards.Change,
-        JournalRecords.Change, KinesisFeeds.Change, RewindMarks.Change,
+        JournalRecords.Change, KinesisFeeds.Change, RewindMarks.Change, BulkReceipts.Change,
     ];
 
     private readonly SemaphoreSlim _reclaiming = new(1);
@@ -136,6 +136,8 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
             Definitions = table => catalog.Current.Find(table)?.Definition,
             Backlog = backlog,
             Deliveries = new IndexDeliveries(parts.Cluster.Unreachable, () => catalog.Current.Map),
+            Disk = new DiskGuard(parts.Cluster.Disks, log, schemas),
+            HasSafeguards = () => catalog.Current.HasSafeguards,
             Serving = schemasChanged.Pulse,
             SchemaEffects = s_schemaEffects,
             Region = RegionId.Of(settings.Region),
@@ -159,7 +161,6 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
             Changes = changes,
             SchemasChanged = schemasChanged,
             Backlog = backlog,
-            Disks = parts.Cluster.Disks,
             Time = clock,
             Metrics = Metrics,
             Events = events,
@@ -410,6 +411,11 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
         }
 
         Metrics.ObserveIndexes(FindIndexLags);
+        Metrics.ObserveBlockedTables(() =>
+            from replica in Replicas.All
+            where replica.IsServing && replica.Core.Disk.IsLow
+            from table in catalog.Current.Tables
+            select (table.Schema.Name, replica.Core.Disk.FindBlocker(table.Schema, addsData: true)));
         Metrics.Kinesis.Observe(() => Replicas.All
             .SelectMany(static replica => replica.BackgroundTasks.OfType<KinesisDelivery>())
             .SelectMany(static one => one.Lags));

@@ -12,10 +12,6 @@ internal sealed class StreamCatalogMaintainer(ReplicaTable replicas, CatalogAuth
 {
     private CatalogSnapshot Current => parts.Catalog.Current;
 
-    /// <summary>The name of a table that has a stream, even if the table was deleted.</summary>
-    public string NameOf(uint table)
-        => Current.Streams.FirstOrDefault(stream => stream.Table == table)?.TableName ?? $"with id {table}";
-
     public async Task MaintainAsync(CancellationToken token)
     {
         if (!catalog.IsLed)

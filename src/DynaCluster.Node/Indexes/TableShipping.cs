@@ -300,7 +300,7 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
             {
                 await changed.WaitAsync(token);
             }
-            else if (core.LacksDiskSpace)
+            else if (core.Disk.LacksSpace)
             {
                 await Task.Delay(s_backfillDiskPause, core.Time, token);
             }

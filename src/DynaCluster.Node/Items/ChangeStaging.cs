@@ -8,8 +8,9 @@ namespace DynaCluster.Node.Items;
 
 /// <summary>
 /// Stages the change record for a write of one item, with only as much of the images as the table's consumers need. A
-/// table without consumers gets no record. A put that changes nothing is recorded only for other regions: without its
-/// timestamp, they would accept a version that has lost under last-writer-wins here.
+/// table without consumers gets no record. A write that changes nothing is recorded for other regions, which would
+/// otherwise accept a version that has lost under last-writer-wins here, and for the journal, so that a rewind leaves
+/// the item alone.
 /// </summary>
 internal static class ChangeStaging
 {
@@ -30,7 +31,8 @@ internal static class ChangeStaging
         bool isReplicated = schema.Replication is not null && ChangeRecord.IsForRegions(cause);
         bool isIndexed = schema.HasIndexEntries && !isSame;
         StreamImages? streamImages = isSame ? null : StreamImagesOf(schema);
-        bool isRecorded = schema.Recording != 0 && !isSame;
+        bool isRecorded = schema.Recording != 0 && (!isSame || evaluation.HasSafeguards());
+        bool recordsImages = isRecorded && !isSame;
         if (!isReplicated && !isIndexed && !isRecorded && streamImages is null)
         {
             return;
@@ -42,7 +44,7 @@ internal static class ChangeStaging
         bool showsOld = streamImages is StreamImages.OldImage or StreamImages.NewAndOldImages;
         ChangeFlags flags = cause | (hadItem ? ChangeFlags.HadItem : 0) | (hasItem ? ChangeFlags.HasItem : 0)
             | (isSame ? ChangeFlags.Unchanged : 0) | (isRecorded ? ChangeFlags.Recorded : 0);
-        if (hasItem && (showsNew || isIndexed || isReplicated || isRecorded))
+        if (hasItem && (showsNew || isIndexed || isReplicated || recordsImages))
         {
             flags |= ChangeFlags.ItemFollows;
         }
@@ -52,7 +54,7 @@ internal static class ChangeStaging
         {
             first = images.Before;
         }
-        else if (hadItem && isRecorded)
+        else if (hadItem && recordsImages)
         {
             // A transaction can replace 40 MB of items, which no log entry could hold. A batch from another region
             // limits its own size, and may change a key twice, so that the applied state lacks the second old image.
@@ -78,6 +80,28 @@ internal static class ChangeStaging
         };
         evaluation.PutChange(ChangeRecord.Write(head, first.Span, default));
     }
+
+    /// <summary>Stages the record for the delete of an item that does not exist.</summary>
+    /// <inheritdoc cref="Stage" path="/param"/>
+    public static void StageAbsentDelete(Evaluation evaluation, byte[] key, VersionStamp stamp, ChangeFlags cause)
+    {
+        TableSchema schema = evaluation.Schema;
+        bool isRecorded = RecordsAbsentDeletes(evaluation);
+        if (!isRecorded && !(schema.Replication is not null && ChangeRecord.IsForRegions(cause)))
+        {
+            return;
+        }
+
+        evaluation.Scratch.Reset();
+        ItemExtracts.WriteStoredKey(schema, key, evaluation.Scratch);
+        ChangeFlags flags =
+            cause | ChangeFlags.Unchanged | ChangeFlags.KeysOnly | (isRecorded ? ChangeFlags.Recorded : 0);
+        ChangeHead head = new(flags, schema.Version, stamp) { CommitTime = isRecorded ? evaluation.CommitTime : 0 };
+        evaluation.PutChange(ChangeRecord.Write(head, evaluation.Scratch.ToArray(), default));
+    }
+
+    public static bool RecordsAbsentDeletes(Evaluation evaluation)
+        => evaluation.Schema.Recording != 0 && evaluation.HasSafeguards();
 
     /// <summary>The images that the table's stream or Kinesis destination needs; null if it has neither.</summary>
     private static StreamImages? StreamImagesOf(TableSchema schema)

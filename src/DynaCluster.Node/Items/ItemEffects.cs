@@ -43,24 +43,17 @@ internal static class ItemEffects
 
     /// <summary>Stages the delete of an item that does not exist here. In a global table, an older write of the item
     /// may still be on its way, so the delete leaves a tombstone and is sent to the other regions. A running
-    /// rewind needs the tombstone too.</summary>
-    /// <returns>False if the table keeps no tombstones, so that the delete has no effect.</returns>
+    /// rewind needs the tombstone too, and a later one needs the delete in the journal.</summary>
+    /// <returns>False if the table needs neither, so that the delete has no effect.</returns>
     public static bool StageAbsentDelete(Evaluation evaluation, in ItemVersion replaced, in ItemImages images)
     {
-        if (!evaluation.Schema.KeepsTombstones)
+        if (!evaluation.Schema.KeepsTombstones && !ChangeStaging.RecordsAbsentDeletes(evaluation))
         {
             return false;
         }
 
         VersionStamp stamp = evaluation.NextStamp(replaced.Stamp);
-        if (evaluation.Schema.Replication is not null)
-        {
-            evaluation.Scratch.Reset();
-            ItemExtracts.WriteStoredKey(evaluation.Schema, images.Key, evaluation.Scratch);
-            ChangeHead head = new(ChangeFlags.Unchanged | ChangeFlags.KeysOnly, evaluation.Schema.Version, stamp);
-            evaluation.PutChange(ChangeRecord.Write(head, evaluation.Scratch.ToArray(), default));
-        }
-
+        ChangeStaging.StageAbsentDelete(evaluation, images.Key, stamp, ChangeFlags.None);
         Tombstones.Stage(evaluation, images, replaced.Stamp, stamp);
         return true;
     }

@@ -3,6 +3,7 @@ using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Protocol;
+using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Entries;
 using DynaCluster.Storage.Partitions;
 using Google.Protobuf;
@@ -68,6 +69,11 @@ internal abstract class ItemWrite(WriteRequest request) : GroupWrite<WriteRespon
         {
             _condition.Prefetch(stored.Memory);
         }
+
+        if (request.BulkPosition is not null) // load the receipt into the cache
+        {
+            state.Read(ColumnFamily.LocalIndex, BulkReceipts.KeyOf(_key))?.Dispose();
+        }
     }
 
     public override void Prepare() => _condition.EvaluatePending();
@@ -122,6 +128,11 @@ internal abstract class ItemWrite(WriteRequest request) : GroupWrite<WriteRespon
             return;
         }
 
+        if (request.BulkPosition is { } position && !MayWriteRecord(evaluation, position, replaced, response))
+        {
+            return;
+        }
+
         if (!_condition.Holds(replaced) && !IsRepetition(replaced))
         {
             Fail(response, ApiErrors.ConditionalCheckFailed(request.OldItemOnFailedCondition ? before : default));
@@ -154,6 +165,14 @@ internal abstract class ItemWrite(WriteRequest request) : GroupWrite<WriteRespon
         {
             _after = default;
             _isChange = request.Kind == WriteKind.Delete && ItemEffects.StageAbsentDelete(evaluation, replaced, images);
+            if (_isChange && evaluation.Disk.LacksSpace)
+            {
+                evaluation.Discard();
+                _isChange = false;
+                Fail(response, ApiErrors.DeleteFreesNothing);
+                return;
+            }
+
             SecondaryState.Measure(evaluation, request.Item.Span, request.CollectionMetrics ? response : null);
             return;
         }
@@ -165,6 +184,11 @@ internal abstract class ItemWrite(WriteRequest request) : GroupWrite<WriteRespon
             bool isTooLarge = request.Kind == WriteKind.Update && error == ApiErrors.ItemTooLarge();
             Fail(response, isTooLarge ? ApiErrors.ItemToUpdateTooLarge() : error);
             return;
+        }
+
+        if (request.BulkPosition is { } position)
+        {
+            BulkReceipts.Stage(evaluation, _key, position);
         }
 
         _isChange = true;
@@ -198,6 +222,27 @@ internal abstract class ItemWrite(WriteRequest request) : GroupWrite<WriteRespon
             && whole.Count == array.Length
                 ? array
                 : bytes.ToByteArray();
+
+    /// <returns>False if the response is final, and nothing must be written.</returns>
+    private bool MayWriteRecord(
+        Evaluation evaluation, BulkPosition position, ItemVersion replaced, WriteResponse response)
+    {
+        if (position.BulkPut != evaluation.Schema.BulkPut)
+        {
+            Fail(response, ApiErrors.BulkPutEnded);
+            return false;
+        }
+
+        // A record that comes later in the input replaces this one, unless this one's condition is false.
+        ulong? written = BulkReceipts.Read(evaluation, _key);
+        if (written == position.Record || (written > position.Record && _condition.Holds(replaced)))
+        {
+            (_isChange, response.SizeAfter) = (false, ItemEffects.SizeOf(request.Item.Memory));
+            return false;
+        }
+
+        return true;
+    }
 
     private bool IsRepetition(ItemVersion replaced) => request.RepeatedSince != 0
         && replaced.Stamp.Time >= request.RepeatedSince && replaced.Item.Span.SequenceEqual(request.Item.Span);

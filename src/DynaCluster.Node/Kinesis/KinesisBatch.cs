@@ -23,6 +23,9 @@ internal sealed record KinesisBatch(KinesisFeed Feed, KinesisCheckpoint Next)
     /// <summary>When the first change was committed, in Unix milliseconds; 0 if there is none.</summary>
     public long OldestMs { get; private set; }
 
+    /// <summary>The log index of the first change; 0 if there is none.</summary>
+    public long OldestIndex { get; private set; }
+
     /// <returns>Null if the feed has been removed.</returns>
     public static KinesisBatch? Read(PartitionState state, KinesisFeed known, KinesisCheckpoint from, string region)
     {
@@ -68,6 +71,7 @@ internal sealed record KinesisBatch(KinesisFeed Feed, KinesisCheckpoint Next)
 
             (Next.Index, Next.Ordinal) = ChangeOffset.OfKey(cursor.Key).Next;
             Next.PassedBytes += ChangeRecord.BacklogBytes(cursor.Value);
+            OldestIndex = OldestIndex == 0 ? Next.Index : OldestIndex;
             OldestMs = OldestMs == 0 ? HybridTime.Milliseconds(change.CommittedAt) : OldestMs;
             bytes += record?.Data.Length ?? cursor.Value.Length;
             if (record is not null)

@@ -11,10 +11,34 @@ namespace DynaCluster.Node.Kinesis;
 /// <summary>Runs a <see cref="KinesisSender"/> for each of a group's feeds while this replica is the leader.</summary>
 internal sealed class KinesisDelivery(GroupCore core, KinesisParts parts) : BackgroundTask(core.Failed)
 {
+    private static readonly TimeSpan s_discardPoll = TimeSpan.FromMilliseconds(100);
+
     private readonly ConcurrentDictionary<FeedKey, KinesisSender> _senders = new();
 
     public IEnumerable<(string Table, ChangeLag Lag)> Lags
         => _senders.Select(static one => (one.Value.Table, one.Value.Lag));
+
+    /// <summary>Gives up the changes that wait now in the feeds of the tables with a name, and completes when their
+    /// checkpoints are stored.</summary>
+    public async Task<DiscardResponse> DiscardAsync(string table, CancellationToken token)
+    {
+        (long index, long epoch) = (core.State.AppliedIndex, core.Sequencer.Epoch);
+        DiscardResponse response = new();
+        while (await core.Reads.RunAsync(0, () => KinesisFeeds.All(core.State).FindAll(
+            feed => feed.TableName == table && KinesisFeeds.HasBacklog(core.State, feed, index))) is [_, ..] feeds)
+        {
+            if (core.Sequencer.Epoch != epoch || Stopping.IsCancellationRequested)
+            {
+                return new DiscardResponse { Error = RequestErrors.NotApplied() };
+            }
+
+            response.HasDiscarded = true;
+            feeds.ForEach(feed => _senders.GetValueOrDefault(KeyOf(feed))?.Discard(index));
+            await Task.Delay(s_discardPoll, core.Time, token);
+        }
+
+        return response;
+    }
 
     protected override async Task ActAsync()
     {
@@ -65,6 +89,7 @@ internal sealed class KinesisDelivery(GroupCore core, KinesisParts parts) : Back
         finally
         {
             _senders.TryRemove(KeyOf(feed), out _);
+            core.Disk.NoteFeed(feed, isLate: false);
             core.Changes.Forget(feed.Table);
         }
     }

@@ -32,6 +32,20 @@ internal static class KinesisFeeds
             ? KinesisCheckpoint.Parser.ParseFrom(stored)
             : null;
 
+    /// <summary>Whether the feed's checkpoint is before a change of it with at most this log index.</summary>
+    public static bool HasBacklog(PartitionState state, KinesisFeed feed, long index)
+    {
+        if (CheckpointOf(state, feed) is not { } at || at.Index > index)
+        {
+            return false;
+        }
+
+        using IStorageCursor cursor = state.OpenCursor(
+            ColumnFamily.Changes, new ChangeOffset(at.Index, at.Ordinal).Key(feed.Table),
+            new ChangeOffset(index + 1, 0).Key(feed.Table), reverse: false);
+        return cursor.MoveNext();
+    }
+
     /// <summary>The offset from which the table's changes must be kept; null if it has no feed.</summary>
     public static ChangeOffset? Confirmed(PartitionState state, uint table) => Read(
             state,

@@ -13,14 +13,15 @@ namespace DynaCluster.Node.Kinesis;
 /// </summary>
 internal sealed class KinesisSender(KinesisFeed feed, GroupCore core, KinesisParts parts)
 {
-    /// <summary>After a destination is disabled, its backlog is discarded if no delivery succeeds for this long.
-    /// </summary>
-    private static readonly TimeSpan s_kinesisDrainDuration = TimeSpan.FromMinutes(10);
+    /// <summary>The backlog of a disabled destination is retried for as long as DynamoDB retries any record. It is then
+    /// discarded unless a delivery has succeeded recently.</summary>
+    private static readonly TimeSpan s_kinesisDrainDuration = TimeSpan.FromHours(168);
+    private static readonly TimeSpan s_recentDelivery = TimeSpan.FromMinutes(10);
 
     private static readonly TimeSpan s_checkpointInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_warningInterval = TimeSpan.FromMinutes(1);
 
-    /// <summary>While disk space is low, changes are discarded after they have waited this long.</summary>
+    /// <summary>While disk space is low, the table rejects writes once its changes have waited this long.</summary>
     private static readonly TimeSpan s_lowDiskGrace = TimeSpan.FromSeconds(30);
 
     private readonly Backoff _backoff =
@@ -33,12 +34,17 @@ internal sealed class KinesisSender(KinesisFeed feed, GroupCore core, KinesisPar
     private long _backlogBytes;
     private long _oldestMs;
 
+    private long _discardedIndex;
+
     public string Table => _feed.TableName;
 
     /// <summary>The size and age of the undelivered changes. Any thread may read it.</summary>
     public ChangeLag Lag => Volatile.Read(ref _oldestMs) is > 0 and long oldest
         ? new ChangeLag(Volatile.Read(ref _backlogBytes), AgeOf(oldest))
         : default;
+
+    /// <summary>Gives up the changes up to a log index. Any thread may call it.</summary>
+    public void Discard(long index) => Volatile.Write(ref _discardedIndex, index);
 
     /// <summary>Completes when the feed has been removed.</summary>
     public async Task RunAsync(CancellationToken token)
@@ -81,9 +87,11 @@ internal sealed class KinesisSender(KinesisFeed feed, GroupCore core, KinesisPar
     private async Task DeliverAsync(KinesisBatch batch, KinesisCheckpoint from, CancellationToken token)
     {
         Volatile.Write(ref _oldestMs, batch.OldestMs);
+        core.Disk.NoteFeed(_feed, isLate: Lag.Age >= s_lowDiskGrace);
         while (batch.Records.Count is > 0 and int count)
         {
-            if (await FindReasonToDiscardAsync(from) is { } reason)
+            core.Disk.NoteFeed(_feed, isLate: Lag.Age >= s_lowDiskGrace);
+            if (await FindReasonToDiscardAsync(batch, from) is { } reason)
             {
                 Drop(count, KinesisMetrics.Discarded, reason);
                 return;
@@ -141,25 +149,26 @@ internal sealed class KinesisSender(KinesisFeed feed, GroupCore core, KinesisPar
     /// Returns why the batch must be discarded, or null. Also measures the backlog, and rereads the feed to notice its
     /// end.
     /// </summary>
-    private async Task<string?> FindReasonToDiscardAsync(KinesisCheckpoint from)
+    private async Task<string?> FindReasonToDiscardAsync(KinesisBatch batch, KinesisCheckpoint from)
     {
         (TableTotals totals, _feed) = await core.Reads.RunAsync(_feed.Table, () => (
             TableTotals.Decode(core.State.Get(ColumnFamily.Meta, TableTotals.Key(_feed.Table))),
             KinesisFeeds.Reread(core.State, _feed) ?? _feed));
         Volatile.Write(ref _backlogBytes, Math.Max(0, totals.Bytes(TableTotals.ChangeLog) - from.PassedBytes));
-        bool isAbandoned = _feed.EndIndex != 0 && AgeOf(_feed.EndedAtMs) >= s_kinesisDrainDuration
-            && core.Time.GetElapsedTime(_deliveredAt) >= s_kinesisDrainDuration;
+        if (batch.OldestIndex <= Volatile.Read(ref _discardedIndex))
+        {
+            return "an operator has discarded them";
+        }
+
         if (_backlogBytes > parts.Settings.BacklogBytesMax)
         {
             return "the backlog exceeds --kinesis-backlog";
         }
 
-        if (isAbandoned)
-        {
-            return "the destination was disabled and its stream stayed unavailable";
-        }
-
-        return Lag.Age >= s_lowDiskGrace && core.IsDiskLow ? "disk space is low" : null;
+        bool isAbandoned = _feed.EndIndex != 0 && core.Time.GetElapsedTime(_deliveredAt) >= s_recentDelivery
+            && core.Clock.ExpiryTime - DateTimeOffset.FromUnixTimeMilliseconds(_feed.EndedAtMs)
+                >= s_kinesisDrainDuration;
+        return isAbandoned ? "the destination was disabled and its stream stayed unavailable for a week" : null;
     }
 
     private void Drop(int count, string result, string reason)

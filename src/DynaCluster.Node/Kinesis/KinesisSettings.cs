@@ -9,8 +9,9 @@ public sealed record KinesisSettings
 
     public bool HasEndpoint => Endpoint is not MissingEndpoint;
 
-    /// <summary>Above this many undelivered bytes of one table in one group, the oldest are discarded.</summary>
-    public long BacklogBytesMax { get; init; } = Limits.KinesisBacklogBytesMax;
+    /// <summary>Above this many undelivered bytes of one table in one group, the oldest are discarded. Only an
+    /// operator sets a limit.</summary>
+    public long BacklogBytesMax { get; init; } = long.MaxValue;
 
     private sealed class MissingEndpoint : IKinesisEndpoint
     {

@@ -32,9 +32,11 @@ internal static class GroupJournal
             return new JournalResponse { Error = RequestErrors.NotApplied() };
         }
 
-        return await core.Reads.RunAsync(
+        JournalResponse response = await core.Reads.RunAsync(
             request.Read?.Table ?? 0,
             () => request.Read is { } read ? Read(core.State, read) : ReadStatus(core.State, request.IsBrief));
+        response.IsDiskLow = core.Disk.IsLow;
+        return response;
     }
 
     /// <summary>The recordings must include every one that ended before a pending marker, or a journal file would lack

@@ -1,14 +1,13 @@
 using DynaCluster.Model.Flows;
 using DynaCluster.Model.Time;
 using DynaCluster.Node.Sequencing;
-using DynaCluster.Node.Telemetry;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Node.Recovery;
 
 /// <summary>
-/// Writes a marker at regular intervals while this replica leads and a table is recorded. If the archive falls behind
-/// and disk space is low, it discards the changes that are not archived: writes are never rejected to save a backup.
+/// Writes a marker at regular intervals while this replica leads and a table is recorded. It also tells the
+/// <see cref="DiskGuard"/> when the archive falls behind.
 /// </summary>
 internal sealed class JournalMarkerTask(GroupCore core, JournalTimes times) : BackgroundTask(core.Failed)
 {
@@ -27,6 +26,7 @@ internal sealed class JournalMarkerTask(GroupCore core, JournalTimes times) : Ba
         if (core.Sequencer.Leadership is null
             || await core.Reads.RunAsync(0, () => JournalRecords.RecordingsOf(core.State)) is not { All: [_, ..] } all)
         {
+            (core.Disk.IsJournalLate, _waiting) = (false, default);
             await changed.WaitAsync(Stopping);
             (_markedAt, _markedBytes, _polled) = (core.Time.GetTimestamp(), -1, null);
             return;
@@ -37,20 +37,15 @@ internal sealed class JournalMarkerTask(GroupCore core, JournalTimes times) : Ba
         JournalState? journal = await core.Reads.RunAsync(0, () => JournalRecords.StateOf(core.State));
         long bytes = core.Sequencer.RecordedBytes;
         bool isBusy = bytes != _markedBytes || all.Ended.Count > 0;
-        bool givesUp = HasWaitedTooLong(journal) && core.IsDiskLow;
-        if (givesUp || _jumpedFrom != 0 || bytes - _markedBytes > JournalMarkerBytes
+        core.Disk.IsJournalLate = HasWaitedTooLong(journal);
+        if (_jumpedFrom != 0 || bytes - _markedBytes > JournalMarkerBytes
             || core.Time.GetElapsedTime(_markedAt) >= (isBusy ? times.MarkerInterval : times.IdleMarkerInterval))
         {
-            MarkerWrite marker = new(0) { GivesUp = givesUp, JumpedFrom = _jumpedFrom };
+            MarkerWrite marker = new(0) { JumpedFrom = _jumpedFrom };
             JournalResponse response = await core.Sequencer.SubmitAsync(marker).WaitAsync(Stopping);
             if (response.Error is null)
             {
                 (_markedAt, _markedBytes, _jumpedFrom) = (core.Time.GetTimestamp(), bytes, 0);
-            }
-
-            if (response.Error is null && givesUp)
-            {
-                core.Events.JournalGivenUp(core.Log.Group);
             }
         }
     }

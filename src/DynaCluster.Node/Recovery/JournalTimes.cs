@@ -11,7 +11,7 @@ public sealed record JournalTimes
 
     public TimeSpan IdleMarkerInterval => 5 * MarkerInterval;
 
-    /// <summary>While disk space is low, changes that have waited this long for the archive are discarded.</summary>
+    /// <summary>While disk space is low, recorded tables reject writes once a marker has waited this long.</summary>
     public TimeSpan ArchiveGrace => MarkerInterval / 6 > ArchiveGraceMin ? MarkerInterval / 6 : ArchiveGraceMin;
 
     /// <summary>Even a healthy archive needs some time for the first upload after a start.</summary>

@@ -58,6 +58,10 @@ internal sealed class MarkerWrite(ulong follow) : GroupWrite<JournalResponse>
         NoteInexactTimes(evaluation, journal, marker, resetFrom);
         if (journal.Archived is null || GivesUp)
         {
+            // Two gaps without a journal file between them are one.
+            journal.GapFrom = journal.Archived is { } last && last.Time != journal.GapTime
+                ? last.Resolved
+                : journal.GapFrom;
             journal.GapTime = GivesUp ? marker.Time : 0;
             journal.Pending.Clear();
             JournalRecords.Advance(evaluation, journal, marker, _recordings);

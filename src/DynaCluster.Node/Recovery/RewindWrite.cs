@@ -50,6 +50,7 @@ internal sealed class RewindWrite(RewindRequest request) : GroupWrite<RewindResp
         ApiError? error = evaluation.Schema switch
         {
             { OwnerEpoch: not 0 } or { IsClosed: true } => ApiErrors.RewindOfStrongTable,
+            { IsDraining: true } => ApiErrors.ResourceMissing(),
             { Replication: not null } when !request.AllowsGlobal => ApiErrors.RewindOfGlobalTable,
             { Rewind: var running } when running != request.Rewind => ApiErrors.RewindEnded,
             _ => null,

@@ -118,6 +118,10 @@ internal sealed class ReplicatedBatchWrite(Target target, IReadOnlyList<ForeignV
         {
             StageItem(evaluation, images, version);
         }
+        else if (!version.IsExpiry)
+        {
+            ChangeStaging.StageAbsentDelete(evaluation, version.Key, version.Stamp, ChangeFlags.Replicated);
+        }
 
         Tombstones.Stage(evaluation, images, replaced.Stamp, version.Stamp);
     }

@@ -121,6 +121,16 @@ internal sealed class AdmissionRules(MemberContext member, IReadOnlyList<Meeting
                 + $"{retirement.Successor}. Stop it. To run it nevertheless, run `dyna node confirm` on it. {Runbook}");
         }
 
+        if (_stored.FormerPeer is { IsDismissed: false } peer)
+        {
+            return new Doubt(
+                DoubtKind.LostDisk,
+                $"This node has created a new cluster, but its address {_self.NodeAddress} belongs to a node of the "
+                + $"cluster at {peer.Address}. If it has lost its disk, stop it, move its data directory aside, and "
+                + $"start it with --join {peer.Address} and its --zone. To keep the new cluster instead, run "
+                + $"`dyna node confirm` on this node. {Runbook}");
+        }
+
         return Accusation is null ? null : new Doubt(
             DoubtKind.RolledBack,
             $"Node {_self.Id} was rolled back: another node has seen a later state of its data directory. It is "

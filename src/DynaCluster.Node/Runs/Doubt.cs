@@ -27,4 +27,7 @@ public enum DoubtKind
 
     /// <summary>Other nodes follow another run record of some node.</summary>
     Conflict,
+
+    /// <summary>The node has created a cluster at the address of another cluster's node.</summary>
+    LostDisk,
 }

@@ -1,6 +1,7 @@
 using DynaCluster.Model;
 using DynaCluster.Node.Control;
 using DynaCluster.Node.Hosting;
+using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Runs;
 using DynaCluster.Protocol;
 using Google.Protobuf;
@@ -13,6 +14,9 @@ namespace DynaCluster.Node.Runs;
 /// </summary>
 internal sealed class RunExchange(MemberContext member, Func<IReadOnlyList<ReplicaStatus>> replicas)
 {
+    /// <summary>Running peers call within this time, but an application may create its tables sooner.</summary>
+    private static readonly TimeSpan s_foundingTime = TimeSpan.FromSeconds(10);
+
     private readonly Lock _merging = new();
     private readonly string _cluster = member.Cluster.ToString("D");
     private readonly long _startedAt = member.Time.GetTimestamp();
@@ -57,6 +61,7 @@ internal sealed class RunExchange(MemberContext member, Func<IReadOnlyList<Repli
     {
         if (caller.ClusterId != _cluster)
         {
+            NoteFormerPeer(caller);
             return new Greeting
             {
                 ClusterId = _cluster,
@@ -89,6 +94,21 @@ internal sealed class RunExchange(MemberContext member, Func<IReadOnlyList<Repli
         => !IsAdmitted ? null
             : run == Ledger.Run ? CancellationToken.None
             : member.Met.Find(run, (2 * Pause) + Limits.MeetingDuration);
+
+    /// <summary>A node that has lost its disk, and is started without --join, creates a new cluster. Its former peers
+    /// keep calling its address. Anyone can call, so that never holds a cluster that is in use (hazard X20).</summary>
+    private void NoteFormerPeer(Greeting caller)
+    {
+        CatalogSnapshot catalog = member.Catalog.Current;
+        bool isFounding = !Ledger.HasRunBefore && member.Time.GetElapsedTime(_startedAt) < s_foundingTime;
+        bool isEstablished = member.Self.Id != 1 || catalog.Nodes.Count > 1 || catalog.Regions.Count > 0
+            || (!isFounding && (!IsAdmitted || catalog.Cluster.ClusterId.Length == 0 || catalog.Tables.Count > 0));
+        if (!isEstablished && member.HasFixedAddress && Ledger.Current.FormerPeer?.ClusterId != caller.ClusterId
+            && caller.Histories.Any(record => record.Address == member.Self.NodeAddress))
+        {
+            Ledger.Change(all => all.FormerPeer = new() { ClusterId = caller.ClusterId, Address = caller.Address });
+        }
+    }
 
     /// <summary>Whether a peer has recorded a recent state of this node. Run records travel together, so it then also
     /// has what this node had recorded by then. A node without a run record has nothing to record.</summary>

@@ -252,6 +252,9 @@ internal sealed class RunGuard(MemberContext member, Func<IReadOnlyList<ReplicaS
             case DoubtKind.Retired:
                 Ledger.Change(static all => (all.LiftedAtMs, all.Retirement) = (all.Retirement.AtMs, null));
                 return "It may run although its cluster was retired.";
+            case DoubtKind.LostDisk:
+                Ledger.Change(static all => all.FormerPeer.IsDismissed = true);
+                return "It runs as a cluster of its own.";
             case DoubtKind.Site or DoubtKind.Moved:
                 Ledger.Change(all => all.Site = member.Site.Length > 0 ? member.Site : all.Site);
                 _isMoveConfirmed = true;

@@ -36,6 +36,10 @@ internal sealed class StoppedNode : IDisposable
             }
 
             _log = SegmentLogStore.Open(scratch, sync: false, keys: _keys);
+            if (_log.Discarded.Count > 0)
+            {
+                problems.Add($"The last write in the log of {folder} is incomplete or damaged, and is not used.");
+            }
         }
         catch (Exception e) when (e is DirectoryNotFoundException or LogStoreException { Fault: LogStoreFault.Damaged })
         {

@@ -72,26 +72,26 @@ public sealed class ClusterDisks(ulong self, FreeSpace own, CatalogView view, Ti
             && _nodesWithoutSpace.Count < others.Count;
     }
 
-    /// <param name="nodes">The other nodes whose disks are low, or nearly full.</param>
-    public void SetLowDisks(IEnumerable<ulong> nodes) => _nodesLowOnSpace = nodes.ToFrozenSet();
+    /// <param name="nodes">The other nodes whose disks are low. Those that count as full are added.</param>
+    public void SetLowDisks(IEnumerable<ulong> nodes)
+        => _nodesLowOnSpace = nodes.Concat(_nodesWithoutSpace).ToFrozenSet();
 
-    /// <summary>Every replica keeps the changes that wait for the archive, so a follower's disk can run low first.
-    /// </summary>
-    public bool IsLowOnAnyOf(Membership members) => own.IsLow
-        || members.Voters.Any(voter => _nodesLowOnSpace.Contains(view.Current.NodesByReplica.GetValueOrDefault(voter)));
+    /// <summary>Whether no quorum of a group's voters has more than twice its reserve.</summary>
+    public bool IsLowOnQuorum(Membership members) => LacksQuorum(members, own.IsLow, _nodesLowOnSpace);
 
     /// <summary>Whether a group must reject writes that add data, because no quorum of its voters has space.</summary>
-    public bool LacksQuorum(Membership members)
+    public bool LacksQuorum(Membership members) => LacksQuorum(members, own.IsNearlyFull, _nodesWithoutSpace);
+
+    private bool LacksQuorum(Membership members, bool lacksOwnSpace, FrozenSet<ulong> withoutSpace)
     {
-        (bool isNearlyFull, FrozenSet<ulong> withoutSpace) = (own.IsNearlyFull, _nodesWithoutSpace);
-        if (!isNearlyFull && withoutSpace.Count == 0)
+        if (!lacksOwnSpace && withoutSpace.Count == 0)
         {
             return false;
         }
 
         FrozenDictionary<ulong, ulong> nodes = view.Current.NodesByReplica;
         int votersWithSpace = members.Voters.Select(voter => nodes.GetValueOrDefault(voter, self))
-            .Count(node => node == self ? !isNearlyFull : !withoutSpace.Contains(node));
+            .Count(node => node == self ? !lacksOwnSpace : !withoutSpace.Contains(node));
         return 2 * votersWithSpace <= members.Voters.Count;
     }
 }

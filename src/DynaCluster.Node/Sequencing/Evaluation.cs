@@ -79,6 +79,11 @@ internal sealed class Evaluation(PartitionState state, GroupClock time, Random r
 
     public required IndexDeliveries Deliveries { get; init; }
 
+    public required DiskGuard Disk { get; init; }
+
+    /// <inheritdoc cref="SequencerParts.HasSafeguards"/>
+    public required Func<bool> HasSafeguards { get; init; }
+
     /// <summary>
     /// A lower bound for the log index of the write's entry. If the write begins its entry, the changes of all earlier
     /// entries have lower indexes.

@@ -48,11 +48,5 @@ internal sealed record GroupCore
     /// replica is reopened. Otherwise the node stops.</summary>
     public required Action<Exception> Failed { get; init; }
 
-    public required ClusterDisks Disks { private get; init; }
-
-    /// <inheritdoc cref="ClusterDisks.IsLowOnAnyOf"/>
-    public bool IsDiskLow => Disks.IsLowOnAnyOf(Log.Members);
-
-    /// <inheritdoc cref="ClusterDisks.LacksQuorum"/>
-    public bool LacksDiskSpace => Disks.LacksQuorum(Log.Members);
+    public DiskGuard Disk => Sequencer.Disk;
 }

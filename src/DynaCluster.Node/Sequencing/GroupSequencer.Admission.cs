@@ -1,4 +1,5 @@
 using DynaCluster.Model.Errors;
+using DynaCluster.Model.Tables;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Entries;
 using DynaCluster.Storage.Partitions;
@@ -105,10 +106,16 @@ internal sealed partial class GroupSequencer
     /// <returns>Null if the table accepts the write.</returns>
     private Admission? AdmitTo(GroupWrite write, uint table)
     {
-        if (write.IsFromClient && _parts.Schemas.Find(table) is { IsClosed: true })
+        TableSchema? schema = write.IsFromClient ? _parts.Schemas.Find(table) : null;
+        if (schema is { IsClosed: true })
         {
             write.Refuse(ApiErrors.NotOwner);
             return Admission.Rejected;
+        }
+
+        if (schema is { IsDraining: true })
+        {
+            return RejectMissingTable(write);
         }
 
         return write.AddsChanges && _parts.Backlog.IsFull(table) ? Throttle(write, table) : null;

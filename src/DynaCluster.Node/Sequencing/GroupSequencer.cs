@@ -45,6 +45,8 @@ internal sealed partial class GroupSequencer : IAsyncDisposable
         {
             Sizes = parts.Sizes,
             Deliveries = parts.Deliveries,
+            Disk = parts.Disk,
+            HasSafeguards = parts.HasSafeguards,
             MayResetClock = () => Clock.IsTrusted,
         };
         _deadlineTicks = parts.Time.TimestampFrequency / 1000 * Limits.WriteDeadlineMilliseconds;
@@ -71,6 +73,8 @@ internal sealed partial class GroupSequencer : IAsyncDisposable
     public StateReads Reads => _parts.Reads;
 
     public IndexDeliveries Deliveries => _parts.Deliveries;
+
+    public DiskGuard Disk => _parts.Disk;
 
     public GroupClock Clock => _parts.Clock;
 

@@ -32,6 +32,11 @@ internal sealed record SequencerParts
 
     public required IndexDeliveries Deliveries { get; init; }
 
+    public required DiskGuard Disk { get; init; }
+
+    /// <summary>Whether no node can run a version below <see cref="FeatureLevels.Safeguards"/> any more.</summary>
+    public required Func<bool> HasSafeguards { get; init; }
+
     /// <summary>Called when an epoch begins to serve.</summary>
     public required Action Serving { get; init; }
 

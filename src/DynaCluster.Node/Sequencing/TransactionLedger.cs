@@ -18,12 +18,19 @@ internal sealed class TransactionLedger
     /// <summary>Aborted transaction attempts that a leader remembers.</summary>
     private const int VoidTriesMax = 4096;
 
+    /// <summary>No token begins with this byte, so the key of a registration is not that of a decision.</summary>
+    private const byte RegistrationMark = 0xFF;
+
     private static readonly long s_generationMs = (long)Limits.TransactionTokenLife.TotalMilliseconds;
 
     /// <summary>For each generation, a log index before which all of its attempts began.</summary>
     private readonly SortedList<uint, long> _generations = [];
 
     private readonly HashSet<ByteString> _abortedAttempts = [];
+
+    /// <summary>Like <see cref="_fenceIndex"/>, for the attempts with one token.</summary>
+    private readonly Dictionary<ByteString, long> _tokenFences = [];
+
     private uint _generation;
     private long _fenceIndex;
 
@@ -91,20 +98,48 @@ internal sealed class TransactionLedger
         return null;
     }
 
+    /// <summary>Records that a request uses a token. A cancelled request leaves its record, so only its coordinator
+    /// knows whether the token is taken.</summary>
+    /// <param name="lowHash">Locates the request's coordinator.</param>
+    /// <returns>The hashes of the other requests. If there are too many, this one is not registered.</returns>
+    public ulong[] Register(Evaluation evaluation, ByteString token, ulong lowHash)
+    {
+        ByteString key = UnsafeByteOperations.UnsafeWrap((byte[])[RegistrationMark, .. token.Span]);
+        ulong[] others = [.. Find(evaluation, key)?.RegisteredHashes.Where(hash => hash != lowHash) ?? []];
+        if (others.Length < Limits.TokenRequestsMax)
+        {
+            Put(evaluation, key, new DecidedTransaction { RegisteredHashes = { others, lowHash } });
+        }
+
+        return others;
+    }
+
+    /// <summary>Rejects the attempts with a token that have begun so far. Their routers retry them.</summary>
+    public void Fence(Evaluation evaluation, ByteString token)
+    {
+        _tokenFences[token] = evaluation.NextIndex;
+        if (_tokenFences.Count >= VoidTriesMax)
+        {
+            _fenceIndex = Math.Max(_fenceIndex, evaluation.NextIndex);
+            _tokenFences.Clear();
+        }
+    }
+
     /// <summary>
     /// Whether an attempt must be rejected: it was aborted, an earlier leader may have aborted it, or it stalled for so
     /// long that a commit with the same token may have expired in the meantime.
     /// </summary>
     /// <param name="since">A log index of this group that the router knew before the attempt began.</param>
-    public bool IsVoid(Evaluation evaluation, ByteString tryId, long since)
+    public bool IsVoid(Evaluation evaluation, ByteString token, ByteString tryId, long since)
     {
         AdvanceGeneration(evaluation);
-        if (since >= _fenceIndex)
+        long fence = Math.Max(_fenceIndex, _tokenFences.GetValueOrDefault(token));
+        if (since >= fence)
         {
             return _abortedAttempts.Contains(tryId);
         }
 
-        if (evaluation.NextIndex <= _fenceIndex)
+        if (evaluation.NextIndex <= fence)
         {
             // Nothing has been appended since the fence was raised. This delete has no effect but forces an entry, so
             // that the response carries a log index with which a retry passes the fence.

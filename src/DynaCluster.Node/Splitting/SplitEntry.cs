@@ -110,7 +110,13 @@ internal sealed class SplitEntry(GroupCore core, GroupSplit split, EntryHeader h
         if (JournalRecords.StateOf(core.State) is { } journal)
         {
             Put(writer, JournalRecords.StateKey,
-                new JournalState { Archived = start, GapTime = journal.GapTime, Inexact = { journal.Inexact } });
+                new JournalState
+                {
+                    Archived = start,
+                    GapTime = journal.GapTime,
+                    GapFrom = journal.GapFrom,
+                    Inexact = { journal.Inexact },
+                });
         }
 
         foreach ((byte[] key, _) in MetaRecords.All(core.State, RecordKind.Recording, Recording.Parser)

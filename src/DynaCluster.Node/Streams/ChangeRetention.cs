@@ -20,8 +20,8 @@ internal sealed class ChangeRetention(PartitionState state, GroupClock clock)
     /// <summary>How long streams keep records by default.</summary>
     public TimeSpan Kept { get; init; } = Limits.StreamRetention;
 
-    /// <summary>Whether records are kept only for the default period, to free disk space.</summary>
-    public bool IsShortened { get; init; }
+    /// <summary>An operator's limit on the period of all streams; null if there is none.</summary>
+    public TimeSpan? KeptMax { get; private init; }
 
     /// <summary>
     /// Returns the offset before which all consumers of a table, such as GSI destinations and other regions, have
@@ -30,8 +30,9 @@ internal sealed class ChangeRetention(PartitionState state, GroupClock clock)
     /// </summary>
     public required Func<uint, ChangeOffset?> Confirmed { get; init; }
 
-    /// <summary>The same rules with <see cref="IsShortened"/>.</summary>
-    public ChangeRetention Shortened() => new(state, clock) { Kept = Kept, Confirmed = Confirmed, IsShortened = true };
+    /// <summary>The same rules with <see cref="KeptMax"/>.</summary>
+    public ChangeRetention Shortened(TimeSpan kept)
+        => new(state, clock) { Kept = Kept, Confirmed = Confirmed, KeptMax = kept };
 
     /// <summary>For each table with shards, the Unix time in milliseconds at which one rolls over or expires.</summary>
     /// <param name="table">Null for all tables.</param>
@@ -69,7 +70,12 @@ internal sealed class ChangeRetention(PartitionState state, GroupClock clock)
     public ChangeOffset FirstKept(uint table)
     {
         ChangeOffset last = LastOffset(table) is { } place ? place.Next : default;
-        long cutoffMs = CutoffMs(IsShortened ? null : RetentionOf(table));
+        long cutoffMs = KeptMax switch
+        {
+            null => CutoffMs(RetentionOf(table)),
+            { Ticks: 0 } => DateTimeOffset.MaxValue.ToUnixTimeMilliseconds(),
+            { } most => Math.Max(CutoffMs(RetentionOf(table)), (clock.GetUtcNow() - most).ToUnixTimeMilliseconds()),
+        };
         ulong cutoff = HybridTime.Of(Math.Max(cutoffMs, 0));
         ChangeOffset kept = HasStream(table, cutoffMs)
             ? First(table, last, change => change.CommittedAt >= cutoff && change.Offset.Index > state.Meta.OriginIndex)

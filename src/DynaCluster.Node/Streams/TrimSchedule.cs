@@ -40,7 +40,7 @@ internal sealed class TrimSchedule
     }
 
     /// <summary>The tables to visit now, by ascending id.</summary>
-    /// <param name="isDiskLow">Makes every table with changes due.</param>
+    /// <param name="isDiskLow">Makes every table with changes due, so that nothing stays longer than needed.</param>
     public List<TableSchedule> FindDue(long nowMs, bool isDiskLow)
     {
         (GroupTables earlier, _seen) = (_seen, _state.Tables);

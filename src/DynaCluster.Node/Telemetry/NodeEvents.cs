@@ -86,15 +86,20 @@ internal static partial class NodeEvents
         Message = "Replica {Replica} of group {Group} is no longer assigned to this node, so its data is deleted")]
     public static partial void ReplicaRetired(this ILogger log, uint group, ulong replica);
 
+    [LoggerMessage(EventName = "TornWriteDiscarded", Level = LogLevel.Warning,
+        Message = "Discarded an incomplete write at offset {Offset} of {File}. A crash has interrupted it before it "
+            + "was acknowledged. If the machine has not crashed, check the disk")]
+    public static partial void TornWriteDiscarded(this ILogger log, string file, int offset);
+
     [LoggerMessage(EventName = "DiskHasLittleRoom", Level = LogLevel.Warning,
-        Message = "The disk of {Folder} has only {Free} free. Below the reserve of {Reserve}, all writes except "
-            + "deletes are rejected unless other nodes have enough space. Free some disk space, or change the reserve "
+        Message = "The disk of {Folder} has only {Free} free. Below the reserve of {Reserve}, writes that free no "
+            + "space are rejected unless other nodes have enough. Free some disk space, or change the reserve "
             + "with --disk-reserve SIZE")]
     public static partial void DiskHasLittleRoom(this ILogger log, string folder, string free, string reserve);
 
     [LoggerMessage(EventName = "DiskIsFull", Level = LogLevel.Warning,
-        Message = "The disk of {Folder} has {Free} free, less than its reserve of {Reserve}. All writes except deletes "
-            + "are rejected unless other nodes have enough space. Free some disk space, or set a smaller reserve with "
+        Message = "The disk of {Folder} has {Free} free, less than its reserve of {Reserve}. Writes that free no "
+            + "space are rejected unless other nodes have enough. Free some disk space, or set a smaller reserve with "
             + "--disk-reserve SIZE")]
     public static partial void DiskIsFull(this ILogger log, string folder, string free, string reserve);
 
@@ -173,13 +178,13 @@ internal static partial class NodeEvents
     public static partial void NodeRefused(this ILogger log, string reason);
 
     [LoggerMessage(EventName = "JournalGivenUp", Level = LogLevel.Error,
-        Message = "Group {Group} discarded changes that are not in the archive, because disk space is low. Running "
-            + "backups fail, and point-in-time recovery restarts. Repair the archive or add disk space")]
+        Message = "Group {Group} discarded changes that are not in the archive, as an operator has asked. Running "
+            + "backups fail, and the times until the next base copies cannot be restored. Repair the archive")]
     public static partial void JournalGivenUp(this ILogger logger, uint group);
 
     [LoggerMessage(EventName = "StreamTrimmedEarly", Level = LogLevel.Warning,
-        Message = "The stream of table {Table} keeps only 24 hours of records in group {Group}, because disk space is "
-            + "low. Consumers that are further behind lose changes. Add disk space, or delete data")]
+        Message = "An operator has discarded stream records of table {Table} in group {Group}. Reload the consumers "
+            + "that had not read them")]
     public static partial void StreamTrimmedEarly(this ILogger logger, string table, uint group);
 
     [LoggerMessage(EventName = "KinesisUnavailable", Level = LogLevel.Warning,

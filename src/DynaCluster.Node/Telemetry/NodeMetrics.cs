@@ -3,6 +3,7 @@ using System.Diagnostics.Metrics;
 using System.Runtime.CompilerServices;
 using DynaCluster.Consensus.Links;
 using DynaCluster.Model;
+using DynaCluster.Protocol;
 using DynaCluster.Telemetry.Metrics;
 
 namespace DynaCluster.Node.Telemetry;
@@ -113,6 +114,14 @@ public sealed class NodeMetrics : IDisposable
     public void StampsAhead(uint group, int versions) => _stampsAhead.Add(versions, Tag(group));
 
     public void StreamTrimmedEarly() => Interlocked.Increment(ref _earlyTrims);
+
+    /// <param name="blockers">For each group and table, the consumer because of which writes are rejected.</param>
+    public void ObserveBlockedTables(Func<IEnumerable<(string Table, ChangeConsumer Consumer)>> blockers)
+        => _meter.Observe(StreamMetricList.BlockedGroups, () =>
+            from blocker in blockers()
+            where blocker.Consumer != ChangeConsumer.Unspecified
+            group blocker by (Table: _tables.Of(blocker.Table), blocker.Consumer) into groups
+            select Instruments.Of(groups.Count(), groups.Key.Table, groups.Key.Consumer.ToString().ToLowerInvariant()));
 
     public void Repaired() => Interlocked.Increment(ref _repairs);
 

@@ -6,6 +6,7 @@ namespace DynaCluster.Node.Transactions;
 
 /// <summary>
 /// Returns this group's decision on a transaction attempt. An undecided attempt is aborted, and can never commit.
+/// It also looks tokens up, and registers them.
 /// </summary>
 internal sealed class OutcomeWrite(OutcomeRequest request) : GroupWrite<OutcomeResponse>
 {
@@ -13,11 +14,27 @@ internal sealed class OutcomeWrite(OutcomeRequest request) : GroupWrite<OutcomeR
 
     public override int Bytes => sizeof(ulong);
 
+    public override ulong RangeEpoch => request.HasRegisters || request.Fences ? request.RangeEpoch : 0;
+
+    public override bool RespondsEarly => request.HasRegisters;
+
     public override void Evaluate(Evaluation evaluation)
     {
+        if (request.HasRegisters)
+        {
+            Decide(
+                new() { OtherHashes = { evaluation.Ledger.Register(evaluation, request.Token, request.Registers) } });
+            return;
+        }
+
         if (request.OnlyFinds)
         {
             Decide(new OutcomeResponse { Found = evaluation.Ledger.Find(evaluation, request.Token) });
+            if (request.Fences)
+            {
+                evaluation.Ledger.Fence(evaluation, request.Token);
+            }
+
             return;
         }
 

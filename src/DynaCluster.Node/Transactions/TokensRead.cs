@@ -39,7 +39,7 @@ internal static class TokensRead
             ByteString token = TransactionLedger.TokenOf(cursor.Key);
             long ageMs = Math.Max(0, expiryMs - decided.DecidedAtMs);
             if (decided.DecidedAtMs < request.SinceMs || ageMs >= Limits.TransactionTokenLife.TotalMilliseconds
-                || TransactionClient.IsGenerated(token))
+                || TransactionClient.IsGenerated(token) || decided.RegisteredHashes.Count > 0)
             {
                 continue;
             }

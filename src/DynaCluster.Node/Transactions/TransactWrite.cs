@@ -101,7 +101,7 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
         }
 
         if (_request.Step != TransactStep.Prepare
-            && evaluation.Ledger.IsVoid(evaluation, _request.TryId, _request.Since))
+            && evaluation.Ledger.IsVoid(evaluation, _request.Token, _request.TryId, _request.Since))
         {
             Decide(new TransactResponse { Verdict = TransactVerdict.Void });
             return;
@@ -166,12 +166,14 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
 
     protected override TransactResponse Failure(RequestError error) => new() { Error = error };
 
-    /// <summary>An index group that is down is no reason for a cancellation, because a retry can succeed.</summary>
+    /// <summary>An index group that is down, or a full disk, is no reason for a cancellation, because a retry can
+    /// succeed.</summary>
     private static TransactResponse Rejection(TransactResponse evaluated)
     {
         evaluated.Verdict = TransactVerdict.Refused;
         return evaluated.Actions.Select(static action => action.Error)
-            .FirstOrDefault(static error => error?.Code == (uint)ErrorCode.IndexGroupDown) is { } down
+            .FirstOrDefault(static error => (ErrorCode?)error?.Code is ErrorCode.IndexGroupDown or ErrorCode.DiskLow)
+            is { } down
             ? new TransactResponse { Error = down }
             : evaluated;
     }

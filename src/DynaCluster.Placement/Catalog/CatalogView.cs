@@ -150,6 +150,9 @@ public sealed record CatalogSnapshot
 
     public AccessRecords Access { get; init; } = AccessRecords.Empty;
 
+    /// <summary>No node can run a version below <see cref="FeatureLevels.Safeguards"/> any more.</summary>
+    public bool HasSafeguards => Cluster.UsedLevel >= FeatureLevels.Safeguards;
+
     /// <summary>Another region has seen a later state of this one, so global tables are stopped.</summary>
     public bool IsRolledBack => Cluster.RegionStanding is { Witness.Length: > 0 };
 

@@ -32,6 +32,16 @@ public static class FeatureGates
         return error;
     }
 
+    /// <summary>Some features need no request, such as what every write records. They begin when the last node has
+    /// announced their level, so every change checks that.</summary>
+    public static void StartPassiveFeatures(CatalogEdit edit)
+    {
+        if (edit.FindCluster() is { UsedLevel: < FeatureLevels.Safeguards } && edit.ReadNodes() is [_, ..])
+        {
+            _ = edit.EndRollbackBelow(FeatureLevels.Safeguards); // otherwise a later change does
+        }
+    }
+
     internal static ApiError? CheckNode(CatalogEdit edit, NodeDefinition node)
         => edit.FindCluster()?.UsedLevel is { } used && node.Level < used
             ? ApiErrors.FeatureLevelMissing(used, "this node")

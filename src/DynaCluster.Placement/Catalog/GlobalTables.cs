@@ -54,6 +54,21 @@ public static class GlobalTables
     public static bool IsDestination(this TableReplica replica)
         => replica.Status is TableReplicaStatus.Creating or TableReplicaStatus.Active;
 
+    /// <summary>It is sent changes, and no user has deleted it.</summary>
+    public static bool Remains(this TableReplica replica) => replica.IsDestination() && !replica.IsDraining;
+
+    /// <summary>The status that users see.</summary>
+    public static TableReplicaStatus ShownStatus(this TableReplica replica)
+        => replica.IsDestination() && replica.IsDraining ? TableReplicaStatus.Deleting : replica.Status;
+
+    /// <inheritdoc cref="ShownStatus(TableReplica)"/>
+    public static TableStatus ShownStatus(this TableDefinition table)
+        => table.IsDraining() ? TableStatus.Deleting : table.Status;
+
+    /// <summary>Whether this region's replica is deleted, and waits until the others have its writes.</summary>
+    public static bool IsDraining(this TableDefinition table)
+        => table.Global?.Own() is { IsDraining: true, Status: TableReplicaStatus.Active };
+
     /// <summary>Whether an operator removed the replica's region as permanently lost.</summary>
     public static bool IsLost(this TableReplica replica) => replica.RemovedBy == replica.RegionId;
 
@@ -120,6 +135,20 @@ public static class GlobalTables
     /// <summary>Of one membership.</summary>
     private static void Merge(TableReplica mine, TableReplica theirs)
     {
+        if (mine.IsDestination() && theirs.IsDestination())
+        {
+            // One region may complete a replica while another one deletes it.
+            mine.Status = (TableReplicaStatus)Math.Max((int)mine.Status, (int)theirs.Status);
+            if ((theirs.IsDraining, theirs.RemovedBy).CompareTo((mine.IsDraining, mine.RemovedBy)) > 0)
+            {
+                (mine.IsDraining, mine.RemovedBy) = (theirs.IsDraining, theirs.RemovedBy);
+                mine.DeletedBy = theirs.DeletedBy?.Clone();
+            }
+
+            return;
+        }
+
+        mine.IsDraining = false;
         if ((theirs.Status, theirs.IsLost(), theirs.RemovedBy, theirs.DeletedVersion)
             .CompareTo((mine.Status, mine.IsLost(), mine.RemovedBy, mine.DeletedVersion)) > 0)
         {

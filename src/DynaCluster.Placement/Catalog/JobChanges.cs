@@ -23,10 +23,17 @@ public sealed class JobChanges
     private JobChanges(object replica, long count, (JobId, Job?)[] latest)
         => (_replica, _count, _latest) = (replica, count, latest);
 
-    /// <summary>A job without its parts, and with only the id and name of its table.</summary>
+    /// <summary>A job without its parts, and with only the id and name of its table, and the recovery window
+    /// if the table was deleted.</summary>
     public static Job Summarize(Job job)
     {
         Job summary = new(job) { Table = new() { Id = job.Table?.Id ?? 0, Name = job.Table?.Name ?? "" } };
+        if (job is { Backup.IsSystem: true, Table: { } table })
+        {
+            summary.Table.RecoveryWindow = table.RecoveryWindow;
+            summary.Table.RecoveryPeriodDays = table.RecoveryPeriodDays;
+        }
+
         summary.Parts.Clear();
         summary.FullParts.Clear();
         return summary;

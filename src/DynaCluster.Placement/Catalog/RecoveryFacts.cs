@@ -48,6 +48,21 @@ public static class RecoveryFacts
             now.AddDays(-table.RecoveryPeriodDays).ToUnixTimeMilliseconds())
         : 0;
 
+    /// <summary>The earliest time from which the journal is complete up to now, in Unix milliseconds.</summary>
+    public static long ContinuousMs(TableDefinition table, DateTimeOffset now)
+        => Math.Max(EarliestMs(table, now), HybridTime.CeilingMilliseconds(table.RecoveryWindow?.ContinuousSince ?? 0));
+
+    /// <returns>LatestRestorableDateTime in Unix milliseconds, given how far the journals are archived.</returns>
+    public static long LatestMs(TableDefinition table, long archivedMs)
+        => table.RecoveryWindow?.OpenGap is { } gap ? HybridTime.Milliseconds(gap.From) : archivedMs;
+
+    /// <returns>The error if the time is in a gap of the table's window; otherwise null.</returns>
+    public static ApiError? CheckGaps(TableDefinition table, long timeMs, bool isExport)
+        => table.RecoveryWindow.FindGap(HybridTime.Of(timeMs)) is { } gap
+            ? ApiErrors.RecoveryTimeInGap(
+                isExport, HybridTime.Milliseconds(gap.From), HybridTime.CeilingMilliseconds(gap.Until))
+            : null;
+
     /// <summary>Checks a time to restore or export. Any time up to the present is accepted, because the job waits until
     /// the journal reaches it.</summary>
     /// <param name="requestedMs">0 for the latest time.</param>
@@ -64,10 +79,12 @@ public static class RecoveryFacts
         long latest = Math.Max(earliest, now.ToUnixTimeMilliseconds() + 1); // includes the current millisecond
 
         // Clients round a time down to seconds, and their clocks may be slightly ahead.
+        long time = Math.Max(requestedMs, earliest);
         return requestedMs == 0 ? latest
-            : earliest != 0 && requestedMs > earliest - Second && requestedMs <= latest + Second
-                ? Math.Max(requestedMs, earliest)
-                : ApiErrors.InvalidRecoveryTime(isExport, earliest == 0 ? latest : earliest, latest);
+            : earliest == 0 || requestedMs <= earliest - Second || requestedMs > latest + Second
+                ? ApiErrors.InvalidRecoveryTime(isExport, earliest == 0 ? latest : earliest, latest)
+            : CheckGaps(table, time, isExport) is { } gap ? gap
+            : time;
     }
 
     /// <returns>The error unless the table's journal can be read now.</returns>
@@ -79,7 +96,7 @@ public static class RecoveryFacts
     /// <returns>The error unless the journal has the whole window, and a rewind is exact for the table.</returns>
     public static ApiError? CheckRewind(TableDefinition table, RewindJob window, DateTimeOffset now)
     {
-        (long earliest, long latest) = (EarliestMs(table, now), now.ToUnixTimeMilliseconds() + 1);
+        (long earliest, long latest) = (ContinuousMs(table, now), now.ToUnixTimeMilliseconds() + 1);
         return table.Global?.Ownership is not null || table.IsReadOnly ? ApiErrors.RewindOfStrongTable
             : CheckJournal(table) is { } error ? error
             : window.FromMs >= window.ToMs ? ApiErrors.WindowEmpty

@@ -24,6 +24,7 @@ public static class TableSchemas
         { ConsistentIndexes.Phase: not ConsistencyPhase.Ending, GlobalIndexes.Count: > 0, Loading: false },
         ConsistentSince = definition.ConsistentIndexes is { IsWanted: true } wanted ? wanted.SinceVersion : 0,
         Recording = definition.Recording is { IsActive: true } recording ? recording.Generation : 0,
+        BulkPut = definition.BulkPut,
         Rewind = definition.Recording?.Rewind ?? 0,
         RewoundAttributes = RewoundOf(definition, definition.Recording?.RewoundAttributes),
         Stream = definition.Stream is { } stream
@@ -43,6 +44,7 @@ public static class TableSchemas
         RemoteOwner = definition.Global?.IsMirror() == true ? definition.Global.Ownership.Owner : 0,
         IsClosed = definition.IsReadOnly || definition.Global?.IsMirror() == true
             || definition.Global?.Ownership is { Sealed: true },
+        IsDraining = definition.IsDraining(),
         OmitsIndexEntries =
             definition.Global is { Ownership.Stretch: var stretch } global && stretch == global.OwnRegion,
     };
@@ -55,7 +57,8 @@ public static class TableSchemas
 
     /// <summary>Whether groups have to do the same for other regions under both.</summary>
     public static bool HaveSameReplication(TableDefinition one, TableDefinition other)
-        => (OwnerEpoch(one), one.IsReadOnly) == (OwnerEpoch(other), other.IsReadOnly)
+        => (OwnerEpoch(one), one.IsReadOnly, one.IsDraining())
+            == (OwnerEpoch(other), other.IsReadOnly, other.IsDraining())
         && (Replication(one), Replication(other)) switch
         {
             (null, null) => true,

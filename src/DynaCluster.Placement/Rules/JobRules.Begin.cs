@@ -110,6 +110,12 @@ public sealed partial class JobRules
             return ApiErrors.RecoveryUnavailable(table.Name);
         }
 
+        // The scheduler may have been paused since it found the backup to be due.
+        if (job.Backup is { IsScheduled: true } && job.Table.BackupSchedule?.Equals(table.BackupSchedule) != true)
+        {
+            return ApiErrors.BackupInUse($"No scheduled backup of table {table.Name} is due.");
+        }
+
         // Users may ask for several backups at once. The cluster's own copies must not pile up.
         if (job.Backup is not { IsScheduled: false }
             && Open.Exists(other => other.IsActive && other.Id.Kind == job.Id.Kind && other.Table.Id == table.Id))
@@ -151,10 +157,11 @@ public sealed partial class JobRules
         }
 
         (job.Table, job.Time, job.ExpectedBytes) = (backup.Table, backup.Time, backup.Bytes);
+        bool isScheduled = job.Source.IsScheduled;
         job.Source = job.Source.Full is not null && backup.Backup.FindFullDirectory(backup.Directory) is { } shared
             ? new JobSource { Directory = shared } // the backup itself can be deleted meanwhile
             : new JobSource { Backup = backup.Id, Directory = backup.Directory };
-        job.Source.Full = backup.Backup.Full;
+        (job.Source.Full, job.Source.IsScheduled) = (isScheduled ? null : backup.Backup.Full, isScheduled);
         return null;
     }
 
@@ -174,6 +181,12 @@ public sealed partial class JobRules
         if ((time.Error ?? from.Error) is { } error)
         {
             return error;
+        }
+
+        if (from.Value != 0 && table.RecoveryWindow.InnerGaps.FirstOrDefault(gap
+            => HybridTime.Of(from.Value) <= gap.From && gap.From < HybridTime.Of(time.Value)) is { } spanned)
+        {
+            return RecoveryFacts.CheckGaps(table, HybridTime.Milliseconds(spanned.From) + 1, isExport);
         }
 
         job.Source = new JobSource

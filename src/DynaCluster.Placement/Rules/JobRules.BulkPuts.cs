@@ -49,6 +49,11 @@ public sealed partial class JobRules
         (job.Phase, job.Source) = (JobPhase.Running, new JobSource());
         (job.Table.TableUuid, job.Table.Account) = (table.TableUuid, edit.Account);
         job.BulkPut.Progress = new BulkPutProgress();
+        if (edit.EndRollbackBelow(FeatureLevels.Safeguards) is null)
+        {
+            job.Table.BulkPut = table.BulkPut = ++table.Version;
+        }
+
         return Add(job);
     }
 
@@ -79,6 +84,11 @@ public sealed partial class JobRules
         MarkFailed(job, note.FailureCode, note.FailureMessage);
         if (note.Ends)
         {
+            if (FindSource(job) is { BulkPut: not 0, Status: not TableStatus.Deleting } table)
+            {
+                (table.BulkPut, table.Version) = (0, table.Version + 1);
+            }
+
             bulk.Caller = null;
             bulk.Progress.Unfinished.Clear(); // it can be large, and the manifest has it
             Close(job, job.FailureCode.Length == 0 ? JobPhase.Completed : JobPhase.Failed, keeps: true);

@@ -57,7 +57,8 @@ public sealed partial class JobRules
             : previous.Time >= job.Time || previous.Backup.ClockResets != job.Backup.ClockResets
                 ? "A clock was set back."
             : fullAtMs <= table?.RecoveryWindow?.DifferedAtMs ? "The archive has differed from the table."
-            : table?.RecoveryWindow is not { CopiedAtMs: > 0 } window || window.Since > previous.Backup.StartTime
+            : table?.RecoveryWindow is not { CopiedAtMs: > 0 } window
+                || window.ContinuousSince > previous.Backup.StartTime
                 || previous.Table.Recording.Generation != job.Table.Recording.Generation
                 ? "The recovery window does not reach back to the previous backup."
             : null;

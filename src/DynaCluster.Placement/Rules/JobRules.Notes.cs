@@ -59,7 +59,11 @@ public sealed partial class JobRules
         if (job.Phase == JobPhase.Cleaning)
         {
             // A deleted backup leaves no record, and neither does a base copy that nobody waits for.
-            Close(job, JobPhase.Failed, job.FailureMessage.Length > 0 && job.BaseCopy is not { Compares: false });
+            // Nor does the cluster's own verification, unless it has found damage.
+            bool isOfInterest = job.Source is { IsScheduled: true }
+                ? job.FailureCode == BackupVerdicts.Damaged
+                : job.BaseCopy is not { Compares: false };
+            Close(job, JobPhase.Failed, job.FailureMessage.Length > 0 && isOfInterest);
             return;
         }
 
@@ -70,9 +74,9 @@ public sealed partial class JobRules
             job.BaseCopy?.JournalBytes = next.BaseCopy.JournalBytes;
             job.BaseCopy?.ClockResets = next.BaseCopy.ClockResets;
             job.BaseCopy?.Compares &= next.BaseCopy.ClockResets <= table?.RecoveryWindow?.ClockResets;
-            if (job.BaseCopy is not null && table?.RecoveryWindow is { CopiedAtMs: 0 } first)
+            if (job.BaseCopy is not null && table?.RecoveryWindow is { } window)
             {
-                first.Since = job.Time;
+                NoteFirstCopy(window, job.Time);
             }
 
             ReleaseDeletedTable(job);
@@ -90,17 +94,6 @@ public sealed partial class JobRules
         job.Parts.Clear();
         job.Parts.Add(next.Parts);
         edit.Store(job);
-    }
-
-    /// <summary>Lets the groups drop the table of a system backup. The job keeps the table's window, because its times
-    /// stay restorable until the backup is complete.</summary>
-    private void ReleaseDeletedTable(Job job)
-    {
-        if (job.Backup is { IsSystem: true } && FindTable(job.Table.Name, job.Table.Id) is { } table)
-        {
-            job.Table.RecoveryWindow = table.RecoveryWindow;
-            EndWindow(table, TableDeleted);
-        }
     }
 
     private void Complete(Job job, TableDefinition? table, string mismatch)
@@ -143,7 +136,20 @@ public sealed partial class JobRules
             }
         }
 
-        Close(job, mismatch.Length > 0 ? JobPhase.Failed : JobPhase.Completed, job.BaseCopy is not { Compares: false });
+        NoteVerdict(job, isIntact: true);
+        bool keeps = job.BaseCopy is not { Compares: false } && job.Source is not { IsScheduled: true };
+        Close(job, mismatch.Length > 0 ? JobPhase.Failed : JobPhase.Completed, keeps);
+    }
+
+    /// <summary>Only a verified backup displaces an older one of its schedule.</summary>
+    private void NoteVerdict(Job job, bool isIntact)
+    {
+        if (job is { Id.Kind: JobKind.Verify, Source.Backup: { } id }
+            && edit.FindJob(id) is { Phase: JobPhase.Completed } backup)
+        {
+            backup.Backup.IsVerified = isIntact;
+            edit.Store(backup);
+        }
     }
 
     /// <summary>The first base copy after a clock reset makes restores exact again. Times that the wrong clock has put
@@ -152,6 +158,12 @@ public sealed partial class JobRules
     {
         (window.ClockResets, window.ResumedAt) = (copy.BaseCopy.ClockResets, copy.Time);
         window.Since = Math.Min(window.Since, copy.Time);
+        foreach (RecoveryGap gap in window.Gaps)
+        {
+            (gap.From, gap.Until) = (Math.Min(gap.From, copy.Time), Math.Min(gap.Until, copy.Time));
+            gap.GivenUpAt = Math.Min(gap.GivenUpAt, copy.Time);
+        }
+
         window.VerifiedAtMs = Math.Min(window.VerifiedAtMs, _nowMs);
         _state.ForkedAtMs = _state.ForkedAtMs > _nowMs ? HybridTime.Milliseconds(window.Since) : _state.ForkedAtMs;
     }
@@ -183,6 +195,11 @@ public sealed partial class JobRules
     {
         (job.Phase, job.FailureCode, job.FailureMessage, job.Delay) = (JobPhase.Cleaning, code, message, "");
         edit.Store(job);
+        if (code == BackupVerdicts.Damaged)
+        {
+            NoteVerdict(job, isIntact: false);
+        }
+
         if (job.Restore is { } restore && FindTable(restore.TargetName, restore.Target) is { } target)
         {
             target.Status = TableStatus.Deleting;
@@ -192,7 +209,7 @@ public sealed partial class JobRules
         if (job.BaseCopy is not null && table?.RecoveryWindow is { } window)
         {
             window.FailedAtMs = _nowMs;
-            window.Since = window.CopiedAtMs == 0 ? 0 : window.Since;
+            NoteFirstCopy(window, 0);
         }
     }
 
@@ -202,6 +219,11 @@ public sealed partial class JobRules
         if (job is null or { Phase: JobPhase.Cleaning })
         {
             return ApiErrors.BackupNotFound(ArnOf(job?.Table.Name ?? "", id));
+        }
+
+        foreach (Job check in Open.FindAll(other => other.Source is { IsScheduled: true } own && id.Equals(own.Backup)))
+        {
+            Close(check, JobPhase.Failed, keeps: false); // it has no files, and must not hold up the deletion
         }
 
         if (job.IsOpen || Open.Exists(other => other.IsActive && id.Equals(other.Source?.Backup)))

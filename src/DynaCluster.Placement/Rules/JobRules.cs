@@ -32,6 +32,7 @@ public sealed partial class JobRules(CatalogEdit edit, DateTimeOffset now, Rando
             JobRequest.ActionOneofCase.Note => Note(request.Note),
             JobRequest.ActionOneofCase.BulkPut => NoteBulkPut(request.BulkPut),
             JobRequest.ActionOneofCase.Delete => Delete(request.Delete),
+            JobRequest.ActionOneofCase.DiscardHistory => DiscardHistory(request.DiscardHistory),
             JobRequest.ActionOneofCase.Report => Report(request.Report),
             JobRequest.ActionOneofCase.Timeline => ChangeTimeline(request.Timeline),
             JobRequest.ActionOneofCase.Window => ChangeWindow(request.Window),
@@ -196,49 +197,6 @@ public sealed partial class JobRules(CatalogEdit edit, DateTimeOffset now, Rando
             _state.RecentIds.RemoveAt(0);
         }
 
-        return new JobResponse();
-    }
-
-    /// <summary>Loaded items have no change records, so the window starts only when the table is usable.</summary>
-    private void StartWindow(TableDefinition table)
-    {
-        if (table is { RecoveryPeriodDays: > 0, RecoveryWindow: null }
-            && table.Status is TableStatus.Active or TableStatus.Updating && UseArchive() is null)
-        {
-            table.RecoveryWindow = new RecoveryWindow();
-        }
-    }
-
-    private void EndWindow(TableDefinition table, string reason)
-    {
-        table.RecoveryWindow = null;
-        foreach (Job job in Open.FindAll(one => one.IsActive && one.Table.Id == table.Id))
-        {
-            if (job.BaseCopy is not null || job.Rewind is not null)
-            {
-                Fail(job, "", reason);
-            }
-        }
-    }
-
-    private JobResponse ChangeWindow(WindowChange change)
-    {
-        if (FindTable(change.TableName, change.Table) is not { } table)
-        {
-            return new JobResponse();
-        }
-
-        if (table.RecoveryWindow is { Since: > 0 } window && window.Since < change.GapTime)
-        {
-            EndWindow(table, "The journal has a gap, so point-in-time recovery restarted.");
-            table.RecoveryWindow = new RecoveryWindow();
-        }
-        else if (table.RecoveryWindow is { CopiedAtMs: > 0 } copied)
-        {
-            copied.Since = Math.Max(copied.Since, change.Since);
-        }
-
-        StartWindow(table);
         return new JobResponse();
     }
 

@@ -40,7 +40,8 @@ public static partial class RegionRules
             : table.Global.Ownership is not null ? ApiErrors.StrongDisassociation
             : !isOwn ? ApiErrors.DisassociationOfOtherRegion(region)
             : !table.AllowsDisassociation ? ApiErrors.DisassociationProtected(table.Name)
-            : table.Global.Others().FirstOrDefault(static one => one.Status != TableReplicaStatus.Active) is { } busy
+            : table.Global.Others().FirstOrDefault(static one => one.ShownStatus() != TableReplicaStatus.Active)
+                is { } busy
                 ? ApiErrors.DisassociationBlocked(busy.Region)
             : isSeed ? ApiErrors.DisassociationOfSeed
             : null;

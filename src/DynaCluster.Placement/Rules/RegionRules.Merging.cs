@@ -61,29 +61,7 @@ public static partial class RegionRules
 
         if (table.Status != TableStatus.Deleting)
         {
-            if (table.Global.Own() is { Status: < TableReplicaStatus.Deleting } own
-                && own.Version == before.Global.Own()?.Version)
-            {
-                ReplicaScaling.Merge(table.Global, change.Theirs.Global);
-                TakeSettings(edit, table, change.Theirs, now);
-                new SettingConflicts(edit, before, table).Resolve(change.Theirs);
-                new ScalingRules(edit, now, random).AdoptShared(table);
-                UnitChanges.KeepWarm(before, table);
-                if (table.IsGlobal())
-                {
-                    EnsureStream(edit, table, now);
-                }
-
-                FollowOwnership(edit, before, table);
-            }
-            else
-            {
-                // The others' settings are not merged, because their TTL could delete items here.
-                bool isDenied = change.EnforcesPolicies
-                    && ReplicaDeletion.IsDenied(edit, before, table.Global.Own()?.DeletedBy);
-                Leave(edit, before, table, ReasonToKeep(before, table.Global, isDenied), now);
-            }
-
+            FollowMembership(edit, before, table, change, (now, random));
             TableRules.TellGroups(before, table);
         }
 
@@ -93,6 +71,38 @@ public static partial class RegionRules
         }
 
         return table;
+    }
+
+    private static void FollowMembership(
+        CatalogEdit edit, TableDefinition before, TableDefinition table, MergeTableChange change,
+        (DateTimeOffset Now, Random Random) at)
+    {
+        bool IsDenied() => change.EnforcesPolicies
+            && ReplicaDeletion.IsDenied(edit, before, table.Global.Own()?.DeletedBy);
+        if (table.Global.Own() is not { Status: < TableReplicaStatus.Deleting } own
+            || own.Version != before.Global.Own()?.Version)
+        {
+            // The others' settings are not merged, because their TTL could delete items here.
+            Leave(edit, before, table, ReasonToKeep(before, table.Global, !before.IsDraining() && IsDenied()), at.Now);
+            return;
+        }
+
+        if (own.IsDraining && !before.IsDraining() && !BeginDrain(edit, before, table, IsDenied(), at.Now))
+        {
+            return;
+        }
+
+        ReplicaScaling.Merge(table.Global, change.Theirs.Global);
+        TakeSettings(edit, table, change.Theirs, at.Now);
+        new SettingConflicts(edit, before, table).Resolve(change.Theirs);
+        new ScalingRules(edit, at.Now, at.Random).AdoptShared(table);
+        UnitChanges.KeepWarm(before, table);
+        if (table.IsGlobal())
+        {
+            EnsureStream(edit, table, at.Now);
+        }
+
+        FollowOwnership(edit, before, table);
     }
 
     private static void CompleteReplicas(GlobalTable global, IEnumerable<CopiedReplica> completed)
@@ -204,8 +214,7 @@ public static partial class RegionRules
     {
         if (reasonToKeep is not { } reason)
         {
-            TableRules.EndStream(edit, table, now);
-            table.Status = TableStatus.Deleting;
+            TableRules.BeginDrop(edit, table, now);
             return;
         }
 
@@ -236,10 +245,11 @@ public static partial class RegionRules
     {
         (TableReplica old, TableReplica own) = (before.Global.Own()!, merged.Own()!); // a replica lists itself
         bool isRequested = own.DeletedVersion == old.Version
-            || (own.Status == TableReplicaStatus.Deleting && own.Version == old.Version);
+            || (own.ShownStatus() == TableReplicaStatus.Deleting && own.Version == old.Version);
         return old.Status == TableReplicaStatus.Creating ? null
             : merged.IsHidden(own) && merged.IsMirror() ? null // the new owner has all of its writes
             : !isRequested ? "another region has removed this replica as lost, or while this region was rolled back"
+            : before.IsDraining() ? null // an operator has given up its writes
             : before.DeletionProtection ? "it has deletion protection, although another region deleted this replica"
             : before.DisassociatingSinceMs != 0 ? "it was being disassociated when another region deleted this replica"
             : isDenied ? "its resource policy denies the deletion that another region requested"
@@ -260,7 +270,7 @@ public static partial class RegionRules
             GlobalTables.MergeReplicas(global, absent.Global);
         }
 
-        switch (global.Own()?.Status)
+        switch (global.Own()?.ShownStatus())
         {
             case TableReplicaStatus.Creating:
                 return MakeReplica(edit, theirs, global, now, random);
@@ -275,7 +285,7 @@ public static partial class RegionRules
     private static Outcome<TableDefinition> MakeReplica(
         CatalogEdit edit, TableDefinition theirs, GlobalTable global, DateTimeOffset now, Random random)
     {
-        if (edit.FindTable(theirs.Name) is { Status: TableStatus.Deleting })
+        if (edit.FindTable(theirs.Name)?.ShownStatus() == TableStatus.Deleting)
         {
             return AbsentTable(theirs.Name, global); // it can be made when the name is free
         }
@@ -337,7 +347,7 @@ public static partial class RegionRules
         CatalogEdit edit, TableDefinition absent, TableReplicaStatus status, string problem)
     {
         TableReplica own = absent.Global.Replicas.Single();
-        own.Status = status;
+        (own.Status, own.IsDraining) = (status, false);
         own.Problem = problem;
         List<TableDefinition> known = edit.ReadAbsentTables();
         known.RemoveAll(table => table.Global.Id.Equals(absent.Global.Id));

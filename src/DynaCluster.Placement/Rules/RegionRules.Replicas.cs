@@ -74,7 +74,7 @@ public static partial class RegionRules
         string region = change.Replica.Region;
         return FindReplica(table, region) is null && !table.IsGlobal() ? ApiErrors.TableWithoutReplicas
             : FindReplica(table, region) is not { } replica ? ApiErrors.ReplicaNotFound(region)
-            : replica.Status == TableReplicaStatus.Deleting ? ApiErrors.ReplicaInUse
+            : replica.ShownStatus() == TableReplicaStatus.Deleting ? ApiErrors.ReplicaInUse
             : change.Action == ReplicaAction.Update ? CheckOverrides(table, change.Replica)
             : replica.DeletionProtection ? ApiErrors.ReplicaProtected(table.Name, region)
             : IsSeed(table, region, now, seedHold) ? ApiErrors.ReplicaSeeded
@@ -100,7 +100,7 @@ public static partial class RegionRules
     /// <summary>Whether another replica was recently copied from the region's current one.</summary>
     internal static bool IsSeed(TableDefinition table, string region, DateTimeOffset now, TimeSpan seedHold)
         => table.Global is { Ownership: null } global && global.Replicas.Any(replica => replica.Seed == region
-            && replica.IsDestination() && FindReplica(table, region)?.Version <= replica.Version
+            && replica.Remains() && FindReplica(table, region)?.Version <= replica.Version
             && now.ToUnixTimeMilliseconds() - HybridTime.Milliseconds(replica.Version)
                 < (long)seedHold.TotalMilliseconds);
 
@@ -132,7 +132,11 @@ public static partial class RegionRules
                     break;
                 case ReplicaAction.Delete:
                     TableReplica deleted = FindReplica(table, replica.Replica.Region)!; // it was checked
-                    deleted.Status = TableReplicaStatus.Deleting;
+                    if (!TryDrain(edit, table.Global, deleted))
+                    {
+                        deleted.Status = TableReplicaStatus.Deleting;
+                    }
+
                     (deleted.RemovedBy, deleted.DeletedBy) = (table.Global.OwnRegion, replica.Requester);
                     break;
                 case ReplicaAction.Disassociate:

@@ -92,7 +92,9 @@ public static partial class RegionRules
 
             if (replica.Status < TableReplicaStatus.Deleting && !change.Lost)
             {
-                return ApiErrors.RegionInUse(region.Name, name);
+                return replica.IsDraining
+                    ? ApiErrors.RegionDrains(region.Name, name)
+                    : ApiErrors.RegionInUse(region.Name, name);
             }
 
             if (global.IsMirror())
@@ -110,7 +112,7 @@ public static partial class RegionRules
                 replica.DeletedVersion = replica.Version;
             }
 
-            replica.Status = TableReplicaStatus.Removed;
+            (replica.Status, replica.IsDraining) = (TableReplicaStatus.Removed, false);
             if (change.Lost && global.IsStranded())
             {
                 incomplete.Add(name);

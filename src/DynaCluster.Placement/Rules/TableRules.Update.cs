@@ -20,10 +20,11 @@ public static partial class TableRules
             return ApiErrors.TableNotFound(change.Name);
         }
 
-        if (table.Status != TableStatus.Active || table.DisassociatingSinceMs != 0)
+        TableStatus status = table.ShownStatus();
+        if (status != TableStatus.Active || table.DisassociatingSinceMs != 0)
         {
             return IndexRules.CheckAllocation(table, change) ?? ApiErrors.TableInUse(
-                change.Name, StatusWord(table.Status == TableStatus.Active ? TableStatus.Updating : table.Status));
+                change.Name, StatusWord(status == TableStatus.Active ? TableStatus.Updating : status));
         }
 
         ApiError? error = RegionRules.CheckOwner(table, change)

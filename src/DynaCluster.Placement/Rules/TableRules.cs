@@ -96,7 +96,7 @@ public static partial class TableRules
             return ApiErrors.TableNotFound(change.Name);
         }
 
-        switch (table.Status)
+        switch (table.ShownStatus())
         {
             case TableStatus.Deleting:
                 return table;
@@ -137,22 +137,43 @@ public static partial class TableRules
             return ApiErrors.ReplicaSeeded;
         }
 
-        if (table.Global?.Own() is { } own)
-        {
-            if (!table.Global.Others().Any(static other => other.Status == TableReplicaStatus.Active)
-                && own.Status == TableReplicaStatus.Active
-                && table.Global.Others().FirstOrDefault(GlobalTables.IsDestination) is { } incomplete)
-            {
-                return ApiErrors.OnlyCompleteReplica(table.Name, incomplete.Region);
-            }
+        return table.Global?.Own() is { } own ? DeleteReplica(edit, table, own, now) : Drop(edit, table, now);
+    }
 
-            own.Status = TableReplicaStatus.Deleting;
-        }
-
+    /// <summary>Lets the groups drop the table, after its system backup if it has point-in-time recovery.</summary>
+    internal static void BeginDrop(CatalogEdit edit, TableDefinition table, DateTimeOffset now)
+    {
         // A group that lacks the newest version must not take this definition for it, and write without the stream.
         table.Version += table.Stream is not null && TableFacts.IsSchemaUnfinished(table) ? 1u : 0u;
         EndStream(edit, table, now);
         table.Status = TableStatus.Deleting;
+    }
+
+    private static TableDefinition Drop(CatalogEdit edit, TableDefinition table, DateTimeOffset now)
+    {
+        BeginDrop(edit, table, now);
+        edit.Store(table);
+        return table;
+    }
+
+    private static Outcome<TableDefinition> DeleteReplica(
+        CatalogEdit edit, TableDefinition table, TableReplica own, DateTimeOffset now)
+    {
+        TableReplica[] remaining = [.. table.Global.Others().Where(GlobalTables.Remains)];
+        if (own.Status == TableReplicaStatus.Active && remaining is [var incomplete, ..]
+            && !remaining.Any(static other => other.Status == TableReplicaStatus.Active))
+        {
+            return ApiErrors.OnlyCompleteReplica(table.Name, incomplete.Region);
+        }
+
+        TableDefinition before = table.Clone();
+        if (own.Status != TableReplicaStatus.Active || !RegionRules.TryDrain(edit, table.Global, own))
+        {
+            own.Status = TableReplicaStatus.Deleting;
+            return Drop(edit, table, now);
+        }
+
+        TellGroups(before, table);
         edit.Store(table);
         return table;
     }

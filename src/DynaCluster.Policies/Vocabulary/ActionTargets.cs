@@ -27,7 +27,8 @@ internal static class ActionTargets
         ("dynacluster", "HotKeys" or "AccessPatterns") => [Table, Index],
         ("dynacluster", "RecentRequests") => [Table, Index, "*"],
         ("dynacluster", "BeginRestore" or "BeginVerify" or "CancelJob" or "ReadArchive") => [Table, Backup, "*"],
-        ("dynacluster", "SetSchedule") => [Table, "*"],
+        ("dynacluster", "DiscardHistory") => [Table, Backup, "*"],
+        ("dynacluster", "DiscardChanges" or "SetSchedule") => [Table, "*"],
         ("application-autoscaling", var name) when !name.StartsWith("Describe", StringComparison.Ordinal)
             => ["arn:aws:application-autoscaling:!:@:scalable-target/#"],
         ("s3", "ListBucket") => ["arn:aws:s3:::#"],

@@ -28,7 +28,8 @@ public sealed class PolicyAction
     private const string OperatorNames = """
         AcceptInvitation AccessPatterns AddRegion ArchiveStatus AuthReport BeginLoad BeginRestore BeginRewind BeginTask
         BeginVerify CancelJob CancelTask CapacityStatus ChangeAccess CheckAccess ClusterStatus ConfirmNode CreateKey
-        DeleteKey DescribeLoad DisableKey DiscardTable EnableKey EncryptionStatus ExportIdentities HeatMap HotKeys
+        DeleteKey DescribeLoad DisableKey DiscardChanges DiscardHistory DiscardTable EnableKey EncryptionStatus
+        ExportIdentities HeatMap HotKeys
         ImportIdentities InspectNodes InviteRegion ListAccess ListJobs ListKeys ListLostClusters ListTransactions Load
         MetricHistory NoteLoad PromoteTable ReadArchive ReadHistory ReadRewind RecentRequests RegionStatus RejoinRegion
         ReleaseTransaction RemoveNode RemoveRegion ReplaceArchive RequireCredentials ResetPatterns RetireCluster

@@ -8,6 +8,9 @@ public sealed record CallSigning(AccessCredentials Credentials, string Region, T
 {
     /// <summary>If set, it supplies the credentials for each new signature.</summary>
     public Func<AccessCredentials>? Renew { get; init; }
+
+    /// <summary>Calls are signed for the server's region, and for <see cref="Region"/> only if it names none.</summary>
+    public bool UsesServerRegion { get; init; }
 }
 
 /// <summary>
@@ -18,13 +21,47 @@ internal sealed class CallSigner(CallSigning signing, string host, HttpMessageHa
     : DelegatingHandler(transport)
 {
     private const string TokenHeader = "x-amz-security-token";
+    private const string ProbePath = "/dynacluster.v1.Admin/Region";
 
     private static readonly TimeSpan s_ageMax = TimeSpan.FromMinutes(1);
 
     private readonly ConcurrentDictionary<string, Signed> _byPath = new(StringComparer.Ordinal);
 
+    /// <summary>Null if the region is specified.</summary>
+    public ServerRegion? Learned { get; init; }
+
     protected override Task<HttpResponseMessage> SendAsync(
         HttpRequestMessage request, CancellationToken cancellationToken)
+        => Learned is { Name: null } unknown
+            ? LearnAndSendAsync(unknown, request, cancellationToken)
+            : SignAndSendAsync(request, cancellationToken);
+
+    /// <summary>Calls a method that does not exist, so the server rejects it without any effect.</summary>
+    private async Task<HttpResponseMessage> LearnAndSendAsync(
+        ServerRegion region, HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        using HttpRequestMessage probe = new(HttpMethod.Post, new Uri(request.RequestUri!, ProbePath)) // gRPC sets it
+        {
+            Version = request.Version,
+            VersionPolicy = request.VersionPolicy,
+            Content = new ByteArrayContent([]) { Headers = { ContentType = new("application/grpc") } },
+        };
+        foreach (KeyValuePair<string, object?> option in request.Options) // they select the connection
+        {
+            probe.Options.TryAdd(option.Key, option.Value);
+        }
+
+        using (HttpResponseMessage response = await base.SendAsync(probe, cancellationToken))
+        {
+            region.Learn(response.Headers.TryGetValues(ServerRegion.Header, out IEnumerable<string>? named)
+                ? named.First()
+                : signing.Region);
+        }
+
+        return await SignAndSendAsync(request, cancellationToken);
+    }
+
+    private Task<HttpResponseMessage> SignAndSendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
         string path = request.RequestUri!.AbsolutePath; // gRPC sets it
         DateTimeOffset now = signing.Time.GetUtcNow();
@@ -34,7 +71,7 @@ internal sealed class CallSigner(CallSigning signing, string host, HttpMessageHa
             AccessCredentials credentials = signing.Renew?.Invoke() ?? signing.Credentials;
             (string, string)[] token = credentials.SessionToken is { } session ? [(TokenHeader, session)] : [];
             _byPath[path] = signed = new Signed(now, time, credentials.SessionToken, SigV4.Authorize(
-                credentials, $"{signing.Region}/{SigV4.CallService}", path,
+                credentials, $"{Learned?.Name ?? signing.Region}/{SigV4.CallService}", path,
                 [("host", host), ("x-amz-date", time), .. token], SigV4.UnsignedPayload));
         }
 

@@ -18,6 +18,9 @@ public sealed record ChannelTls
     /// <summary>The region whose node the peer must be; null for any region.</summary>
     public string? Region { get; init; }
 
+    /// <summary>If set, the first certificate decides the region whose node every later peer must be.</summary>
+    public ServerRegion? Learned { get; init; }
+
     /// <summary>The certificates that this end presents; null for a client.</summary>
     public NodeCertificates? Own { get; init; }
 
@@ -79,7 +82,8 @@ public sealed record ChannelTls
         }
 
         return NodeUri.RegionOf(shown) is not { } region ? "the server's certificate is not a node certificate"
-            : region != (Region ?? region) ? $"the server's certificate is for region {region}, not {Region}"
+            : (Region ?? Learned?.Learn(region) ?? region) is var wanted && region != wanted
+                ? $"the server's certificate is for region {region}, not {wanted}"
             : null;
     }
 

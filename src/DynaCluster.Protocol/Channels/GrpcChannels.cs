@@ -19,7 +19,7 @@ public static class GrpcChannels
         new GrpcChannelOptions
         {
             HttpHandler = settings.Signing is { } signing && IsConfidential(address, settings)
-                ? new CallSigner(signing, address, CreateTransport(settings))
+                ? CreateSigner(signing, address, settings)
                 : settings.Run != 0 ? new RunHeader(settings.Run, CreateTransport(settings))
                 : CreateTransport(settings),
             DisposeHttpClient = true,
@@ -49,6 +49,13 @@ public static class GrpcChannels
         => (cause?.GetBaseException() as AuthenticationException)?.Message;
 
     private static bool IsEncrypted(ChannelTls? tls) => tls is { FallsBack: false };
+
+    private static CallSigner CreateSigner(CallSigning signing, string address, ChannelSettings settings)
+    {
+        ServerRegion? learned = signing.UsesServerRegion ? new() : null;
+        ChannelTls? tls = settings.Tls is null ? null : settings.Tls with { Learned = learned };
+        return new CallSigner(signing, address, CreateTransport(settings with { Tls = tls })) { Learned = learned };
+    }
 
     private static SocketsHttpHandler CreateTransport(ChannelSettings settings)
     {

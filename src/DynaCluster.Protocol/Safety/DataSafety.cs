@@ -17,6 +17,9 @@ public sealed record DataSafety(
     /// <summary>The responding node knows of a clone or a rollback that waits for an operator.</summary>
     public bool HasDoubts { get; init; }
 
+    /// <summary>There are enough storage nodes for three replicas, but too few zones.</summary>
+    public bool LacksZones { get; init; }
+
     /// <summary>Every group has all the healthy replicas that it should have, and they reach each other.</summary>
     public bool IsComplete
         => Groups.Count > 0 && FailedLink is null && !HasDoubts && Groups.All(static group => group.IsComplete);
@@ -40,6 +43,8 @@ public sealed record DataSafety(
             [.. status.Groups.Select(group => GroupCopies.Of(status, group))])
         {
             HasDoubts = status.Doubts.Count > 0,
+            LacksZones = nodes.Count(static node => node.Definition.Storage) >= ZoneRule.Three
+                && status.Groups.Any(group => GroupCopies.Of(status, group).Wanted == 1),
             FailedLink = nodes.SelectMany(
                 static node => node.FailedLinks,
                 static (node, other) => ((ulong, ulong)?)(node.Definition.Id, other)).FirstOrDefault(),

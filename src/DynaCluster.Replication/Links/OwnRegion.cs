@@ -14,6 +14,9 @@ internal static class OwnRegion
     /// <param name="trust">Supplies this region's CA certificates. If null, the definition omits them.</param>
     public static RegionDefinition Of(CatalogSnapshot catalog, RegionTrust? trust = null)
     {
+        NodeDefinition? router = catalog.Nodes.Values
+            .Where(static node => node is { State: NodeState.Active, HttpAddress.Length: > 0 })
+            .MinBy(static node => node.Id);
         RegionDefinition own = new()
         {
             Name = catalog.Cluster.Region,
@@ -21,9 +24,10 @@ internal static class OwnRegion
             ClusterId = catalog.Cluster.ClusterId,
             Account = catalog.Cluster.Account,
             Encrypts = catalog.CanEncrypt(),
-            Level = FeatureLevels.Shared(catalog.Nodes.Values),
+            Level = catalog.Nodes.Count == 0 ? FeatureLevels.Supported : FeatureLevels.Shared(catalog.Nodes.Values),
             StretchZones = { catalog.Cluster.StretchZones },
             Authorities = { trust?.OwnAuthorities ?? [] },
+            HttpUrl = router is null ? "" : $"{(router.Tls ? "https" : "http")}://{router.HttpAddress}",
         };
         own.Endpoints.Add(catalog.Nodes.Values
             .Where(static node => node is { State: NodeState.Active, Replicator: true })

@@ -208,36 +208,15 @@ internal sealed class Handover(uint tableId, HandoverParts parts)
     }
 
     /// <summary>Whether every group has applied the seal, and holds no prepared part of the table.</summary>
-    private async Task<bool> IsUnlockedAsync(CancellationToken token)
-    {
-        if (Find() is not { Schema: var schema } || schema.OwnerEpoch != _seal.Epoch)
-        {
-            throw new TimeoutException("The seal has been cancelled.");
-        }
-
-        Outcome<(uint, LocksResponse Response)[]> locks = await _role.Client.AskAllAsync(
-            (group, epoch) => new LocksRequest
-            {
-                Group = group,
-                RangeEpoch = epoch,
-                Table = tableId,
-                SchemaVersion = schema.Version,
-            },
-            token);
-        return locks.Error is null && locks.Value.All(static one => !one.Response.Any);
-    }
+    private Task<bool> IsUnlockedAsync(CancellationToken token)
+        => Find() is { Schema: var schema } && schema.OwnerEpoch == _seal.Epoch
+            ? new TableDrain(_role.Client, schema).IsUnlockedAsync(token)
+            : throw new TimeoutException("The seal has been cancelled.");
 
     /// <summary>Whether every remaining member has all changes, so that the successor's cannot overtake them (hazard
     /// G17).</summary>
-    private async Task<bool> IsDrainedAsync(TableDefinition table, CancellationToken token)
-    {
-        Outcome<(uint, ReplicationResponse Response)[]> lanes = await _role.Client.AskAllAsync(
-            static (group, epoch) => new ReplicationRequest { Group = group, RangeEpoch = epoch, Status = new() },
-            token);
-        return lanes.Error is null && lanes.Value.All(group => Remaining(table).All(
-            member => group.Response.Status.States.Any(lane => lane is { Place.Copied: true, PendingRecords: 0 }
-                && (lane.Table, lane.Region, lane.Place.Membership) == (tableId, member.RegionId, member.Version))));
-    }
+    private Task<bool> IsDrainedAsync(TableDefinition table, CancellationToken token)
+        => new TableDrain(_role.Client, TableSchemas.From(table)).HasReachedAsync(Remaining(table), token);
 
     private async Task<bool> DetachAsync(uint region, CancellationToken token)
     {

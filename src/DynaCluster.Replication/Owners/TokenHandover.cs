@@ -3,6 +3,7 @@ using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
 using DynaCluster.Routing.Items;
+using DynaCluster.Routing.Transactions;
 using Google.Protobuf;
 
 namespace DynaCluster.Replication.Owners;
@@ -43,7 +44,12 @@ internal sealed class TokenHandover(ReplicatorParts parts, TableDefinition table
                     Stored = { part },
                 },
                 token)));
-        return Array.Find(stored, static one => one.Error is not null).Error;
+        Outcome<OutcomeResponse>[] registered = await Task.WhenAll(tokens
+            .Where(one => TokenRegistry.IsNeeded(parts.GatewayClient, one.Token))
+            .Select(
+                async one => await TokenRegistry.RegisterAsync(parts.GatewayClient, one.Token, one.LowHash, token)));
+        return Array.Find(stored, static one => one.Error is not null).Error
+            ?? Array.Find(registered, static one => one.Error is not null).Error;
     }
 
     /// <summary>Sends the tokens that earlier calls have not sent.</summary>

@@ -82,7 +82,7 @@ internal sealed class BusyTables(ReplicatorParts parts)
     private static bool IsWaiting(TableDefinition table)
         => table.DisassociatingSinceMs != 0 || table.UnconfirmedSettings.Count > 0
             || table.Global.Ownership is { Successor: not 0 }
-            || table.Global.Replicas.Any(static one => one.Status is TableReplicaStatus.Creating
+            || table.Global.Replicas.Any(static one => one.ShownStatus() is TableReplicaStatus.Creating
                 or TableReplicaStatus.Deleting);
 
     private void Follow(CatalogSnapshot catalog, long now)

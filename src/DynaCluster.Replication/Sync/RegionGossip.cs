@@ -121,13 +121,13 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
         RegionDefinition known = link.Definition, renewed = known.Clone();
         RegionRules.SetEndpoints(renewed, [.. received?.Endpoints ?? [], .. known.Endpoints]);
         if (received is null || (renewed.Endpoints.All(known.Endpoints.Contains)
-            && (received.Encrypts, received.Level) == (known.Encrypts, known.Level)
+            && (received.Encrypts, received.Level, received.HttpUrl) == (known.Encrypts, known.Level, known.HttpUrl)
             && (received.Authorities.Count == 0 || received.Authorities.Equals(known.Authorities))))
         {
             return;
         }
 
-        (renewed.Encrypts, renewed.Level) = (received.Encrypts, received.Level);
+        (renewed.Encrypts, renewed.Level, renewed.HttpUrl) = (received.Encrypts, received.Level, received.HttpUrl);
         renewed.Authorities.Clear();
         renewed.Authorities.Add(received.Authorities);
         Outcome<TableDefinition> outcome = await parts.Client.ChangeCatalogAsync(

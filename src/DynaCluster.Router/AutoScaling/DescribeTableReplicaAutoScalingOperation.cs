@@ -44,12 +44,12 @@ internal sealed class DescribeTableReplicaAutoScalingOperation(RouterContext con
                 : new AutoScalingSettingsDescription { AutoScalingDisabled = true, ScalingPoliciesIsEmpty = true };
 
         TableAutoScalingDescription description =
-            new() { TableName = table.Name, TableStatus = TableWords.Of(table.Status) };
+            new() { TableName = table.Name, TableStatus = TableWords.Of(table.ShownStatus()) };
         description.Replicas.Add(table.Global.Visible()
             .Select(replica => new ReplicaAutoScalingDescription
             {
                 RegionName = replica.Region,
-                ReplicaStatus = TableWords.Of(replica.Status),
+                ReplicaStatus = TableWords.Of(replica.ShownStatus()),
                 ReplicaProvisionedReadCapacityAutoScalingSettings = SettingsOf(new(table), isWrite: false, replica),
                 ReplicaProvisionedWriteCapacityAutoScalingSettings = SettingsOf(new(table), isWrite: true, replica),
                 GlobalSecondaryIndexesIsEmpty = true,

@@ -132,7 +132,8 @@ internal sealed class BatchWriteItemOperation(ItemContext context)
 
         return failure is not null ? failure
             : processed > 0 ? new BatchWriteResult(answers, units)
-            : Array.Find(outcomes, static one => one.Error?.Code == ErrorCode.IndexGroupDown).Error is { } down ? down
+            : Array.Find(outcomes, static one => one.Error?.Code is ErrorCode.IndexGroupDown or ErrorCode.DiskLow).Error
+                is { } down ? down
             : BatchOutcome.NothingProcessed(throttled, Context.Router.Charges(access, call.Tables[0].Schema), true);
     }
 }

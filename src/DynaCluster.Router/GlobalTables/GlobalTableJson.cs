@@ -21,7 +21,7 @@ internal static class GlobalTableJson
         WriteGroup(json, table, withStatus: true);
         json.WriteString("GlobalTableArn"u8, $"arn:aws:dynamodb::{options.Account}:global-table/{table.Name}");
         json.WriteNumber("CreationDateTime"u8, table.CreatedAtMs / 1000m);
-        json.WriteString("GlobalTableStatus"u8, TableWords.Of(table.Status));
+        json.WriteString("GlobalTableStatus"u8, TableWords.Of(table.ShownStatus()));
         json.WriteString("GlobalTableName"u8, table.Name);
         json.WriteEndObject();
         json.WriteEndObject();
@@ -36,7 +36,7 @@ internal static class GlobalTableJson
             json.WriteString("RegionName"u8, replica.Region);
             if (withStatus)
             {
-                json.WriteString("ReplicaStatus"u8, TableWords.Of(replica.Status));
+                json.WriteString("ReplicaStatus"u8, TableWords.Of(replica.ShownStatus()));
             }
 
             json.WriteEndObject();
@@ -55,7 +55,7 @@ internal static class GlobalTableJson
             TableDefinition there = table.AsIn(replica);
             json.WriteStartObject();
             json.WriteString("RegionName"u8, replica.Region);
-            json.WriteString("ReplicaStatus"u8, TableWords.Of(replica.Status));
+            json.WriteString("ReplicaStatus"u8, TableWords.Of(replica.ShownStatus()));
             json.WriteStartObject("ReplicaBillingModeSummary"u8);
             bool onDemand = there.BillingMode == BillingMode.PayPerRequest;
             json.WriteString("BillingMode"u8, onDemand ? "PAY_PER_REQUEST"u8 : "PROVISIONED"u8);

@@ -74,6 +74,7 @@ public sealed partial class DynamoEndpoint
         SignatureClaim? claim =
             Gate is { Mode: not AuthMode.Off } ? Gate.Inspect(request, protocol) : default(SignatureClaim?);
         Outcome<RequestAccess> access = Admit(request, permit, claim, exchange.Body);
+        access = isIam ? CheckRegion(access, request, permit) : access; // STS stores nothing
         Outcome<string> result;
         if (access.Error is { } rejection)
         {

@@ -34,7 +34,7 @@ public sealed partial class DynamoEndpoint
     private readonly TokenService _tokens;
     private readonly IamService _iam;
     private readonly RouterOptions _options;
-    private readonly CatalogView _catalog;
+    private readonly OtherRegionGuard _regions;
     private readonly RequestIds _requestIds;
     private readonly FailureEvents _failures;
     private readonly DefaultObjectPool<Exchange> _exchanges;
@@ -54,7 +54,7 @@ public sealed partial class DynamoEndpoint
         _tokens = new TokenService(context.Options, Providers, context.Time);
         _iam = new IamService(context, operations.Operators?.Identities);
         _options = context.Options;
-        _catalog = context.Catalog;
+        _regions = new OtherRegionGuard(context);
         _requestIds = new RequestIds(context.Random);
         _failures = new FailureEvents(context.Log, context.Time);
         _exchanges = new DefaultObjectPool<Exchange>(
@@ -247,13 +247,7 @@ public sealed partial class DynamoEndpoint
         }
 
         Permit permit = PermitOf(operation);
-        if (permit.Category == AuditCategory.Change
-            && SignedRegion.FindOther(request, _catalog.Current) is { } other)
-        {
-            _failures.AddOtherRegion(permit.Operation, other.Name);
-        }
-
-        Outcome<RequestAccess> access = Admit(request, permit, claim, exchange.Body);
+        Outcome<RequestAccess> access = CheckRegion(Admit(request, permit, claim, exchange.Body), request, permit);
         if (access.Error is not null)
         {
             bool isMalformed = exchange.Body.Length > 0 && !JsonText.IsWellFormed(exchange.Body.Span);
@@ -264,6 +258,17 @@ public sealed partial class DynamoEndpoint
         exchange.Response.MustAnswer = !operation.IsRead;
         return _pipeline.RunAsync(
             new HttpCall(operation, exchange), access.Value, exchange.Begin(_options.RequestDeadline));
+    }
+
+    private Outcome<RequestAccess> CheckRegion(Outcome<RequestAccess> access, RequestView request, Permit permit)
+    {
+        if (access.Error is not null || _regions.Check(request, permit) is not { } error)
+        {
+            return access;
+        }
+
+        access.Value.Report(error);
+        return error;
     }
 
     /// <summary>Returns X-Amz-Target. A presigned request has it in the query string, all of which is signed.</summary>

@@ -105,7 +105,20 @@ public sealed class OperatorBridge : ServiceBinderBase
             call.SetOrigin(access.Origin);
             call.SetJobCaller(access.DescribeForJob);
             call.SetTableFilter(access.MaySee);
+            ApiError? sourceDenial = null;
+            call.SetSourceCheck((source, archived, isKept) =>
+            {
+                if ((sourceDenial = OperatorAuthorizer.AuthorizeSource(source, archived, isKept, access)) is not null)
+                {
+                    throw new ApiException(sourceDenial);
+                }
+            });
             IMessage result = await invoke(request, call);
+            if (sourceDenial is not null)
+            {
+                return sourceDenial;
+            }
+
             access.RefusalInResponse = OperatorAuthorizer.RefusalOf(result);
             response.Json.WriteRawValue(formatter.Format(result), skipInputValidation: true);
             return null;

@@ -38,6 +38,8 @@ public sealed class Gatekeeper(AccessState state, RouterOptions options)
 
     public AuthMode Mode => state.Mode;
 
+    public string Region => options.Region;
+
     /// <summary>Null if the node has no audit log.</summary>
     public AuditLog? Audit { get; init; }
 

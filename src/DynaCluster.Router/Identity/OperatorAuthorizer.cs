@@ -66,7 +66,7 @@ internal sealed class OperatorAuthorizer(RouterContext context)
             ArchiveSelection selection => await DemandsOfAsync(action, selection, token),
             RewindWindow or AimedRewind or HistoryRequest
                 => await new JournalDemands(context, action).OfAsync(request, token),
-            ScheduleChange or JobId or BeginVerifyRequest when access.Caller is not null
+            ScheduleChange or JobId or BeginVerifyRequest or DiscardChangesRequest when access.Caller is not null
                 => await new JobDemands(_jobs, action).OfAsync(request, token),
             AccessChange { Record.Kind: AccessKind.Network } => Array.Empty<Demand>(), // IAM has no networks
             _ when own.ChangesIdentities && access.Caller is { } caller

@@ -228,26 +228,7 @@ public static class Rights
         Operator("RegionAdmin/DiscardTable", s_clusterChange, WholeRequest),
         Operator("RegionAdmin/InviteRegion", s_secretChange, WholeRequest),
         Operator("RegionAdmin/AcceptInvitation", s_secretChange, Part<AcceptInvitationRequest>(one => one.Region)),
-        Bridged("Backups/ArchiveStatus", s_clusterRead, Resources),
-        Bridged("Backups/ListJobs", s_clusterRead, Resources),
-        Operator("Backups/ListLostClusters", s_clusterRead, Resources),
-        Operator("Backups/CancelJob", s_clusterChange, WholeRequest),
-        Operator("Backups/SetSchedule", s_clusterChange, WholeRequest),
-        Operator("Backups/BeginVerify", s_clusterChange, WholeRequest),
-        Operator("Backups/RetireCluster", s_clusterChange, WholeRequest),
-        Operator("Backups/ReplaceArchive", s_clusterChange, WholeRequest),
-        Operator("Backups/TakeOverArchive", Needing(s_clusterChange, "dynacluster:RotateDataKeys"), WholeRequest),
-        Operator("Backups/SetDefaultProtection", s_clusterChange, WholeRequest),
-        Operator("Backups/BeginRestore", s_change, WholeRequest),
-        Bridged("Backups/BeginRewind", s_change, WholeRequest),
-        Bridged("Backups/ReadRewind", s_export, WholeRequest),
-        Bridged("Backups/BeginAimedRewind", Needing(s_change, "dynacluster:BeginRewind"), AimWithoutValues()),
-        Bridged("Backups/ReadAimedRewind", Needing(s_export, "dynacluster:ReadRewind"), AimWithoutValues()),
-        Bridged("Backups/ReadHistory", s_export, Part<HistoryRequest>(static history
-            => new HistoryRequest(history) { Key = null })),
-        Operator("Backups/ReadArchive", s_export, Part<ArchiveSelection>(static selection
-            => new ArchiveSelection(selection) { Filter = WithoutValues(selection.Filter) })),
-        Operator("Backups/RestoreIdentities", Needing(s_secretChange, "dynacluster:ImportIdentities"), WholeRequest),
+        .. BackupMethods(),
         Bridged("CapacityAdmin/CapacityStatus", s_clusterRead, Resources),
         Bridged("CapacityAdmin/Usage", s_clusterRead, Resources),
         Bridged("CapacityAdmin/HeatMap", s_clusterRead, Resources),
@@ -269,6 +250,32 @@ public static class Rights
         Row(
             "dynacluster:ServerReflectionInfo", s_clusterRead, Resources, "/grpc.reflection.v1.ServerReflection/",
             "/grpc.reflection.v1alpha.ServerReflection/"),
+    ];
+
+    private static Declaration[] BackupMethods() =>
+    [
+        Bridged("Backups/ArchiveStatus", s_clusterRead, Resources),
+        Bridged("Backups/ListJobs", s_clusterRead, Resources),
+        Operator("Backups/ListLostClusters", s_clusterRead, Resources),
+        Operator("Backups/CancelJob", s_clusterChange, WholeRequest),
+        Operator("Backups/SetSchedule", s_clusterChange, WholeRequest),
+        Operator("Backups/BeginVerify", s_clusterChange, WholeRequest),
+        Operator("Backups/RetireCluster", s_clusterChange, WholeRequest),
+        Operator("Backups/ReplaceArchive", s_clusterChange, WholeRequest),
+        Operator("Backups/TakeOverArchive", Needing(s_clusterChange, "dynacluster:RotateDataKeys"), WholeRequest),
+        Operator("Backups/SetDefaultProtection", s_clusterChange, WholeRequest),
+        Operator("Backups/DiscardHistory", s_clusterChange, WholeRequest),
+        Operator("Backups/DiscardChanges", s_clusterChange, WholeRequest),
+        Bridged("Backups/BeginRestore", s_change, WholeRequest),
+        Bridged("Backups/BeginRewind", s_change, WholeRequest),
+        Bridged("Backups/ReadRewind", s_export, WholeRequest),
+        Bridged("Backups/BeginAimedRewind", Needing(s_change, "dynacluster:BeginRewind"), AimWithoutValues()),
+        Bridged("Backups/ReadAimedRewind", Needing(s_export, "dynacluster:ReadRewind"), AimWithoutValues()),
+        Bridged("Backups/ReadHistory", s_export, Part<HistoryRequest>(static history
+            => new HistoryRequest(history) { Key = null })),
+        Operator("Backups/ReadArchive", s_export, Part<ArchiveSelection>(static selection
+            => new ArchiveSelection(selection) { Filter = WithoutValues(selection.Filter) })),
+        Operator("Backups/RestoreIdentities", Needing(s_secretChange, "dynacluster:ImportIdentities"), WholeRequest),
     ];
 
     private static Declaration[] AccessMethods() =>

@@ -17,6 +17,9 @@ internal static class RequestMeter
 
     private static readonly Counter<long> s_forwarded = s_meter.Counter<long>(MetricList.ForwardedRequests);
 
+    private static readonly Counter<long> s_otherRegions =
+        s_meter.Counter<long>(OperationMetricList.OtherRegionRequests);
+
     private static readonly Counter<long> s_exchanges = s_meter.Counter<long>(OperationMetricList.TokenExchanges);
     private static readonly Counter<long> s_fetches = s_meter.Counter<long>(OperationMetricList.KeyFetches);
     private static readonly string[] s_writes = $"{RequestLabels.Writes}|{RequestLabels.Statements}".Split('|');
@@ -32,6 +35,9 @@ internal static class RequestMeter
 
     public static void RecordForwarded(string region, string outcome)
         => s_forwarded.Add(1, new("region", region), new("outcome", outcome));
+
+    public static void RecordOtherRegion(string region, string outcome)
+        => s_otherRegions.Add(1, new("region", region), new("outcome", outcome));
 
     public static void RecordExchange(ApiError? error)
         => s_exchanges.Add(1, new KeyValuePair<string, object?>("outcome", error?.Type ?? RequestLabels.Ok));

@@ -1,3 +1,4 @@
+using System.Globalization;
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Requests;
@@ -5,15 +6,22 @@ using Google.Protobuf;
 
 namespace DynaCluster.Router.Recovery;
 
-/// <summary>The Denies that apply to the operator methods which schedule, verify or cancel a table's jobs: those of the
-/// method's own action, and those of the DynamoDB action with the same effect.</summary>
+/// <summary>The Denies that apply to the operator methods which schedule, verify or cancel a table's jobs, or discard
+/// its changes: those of the method's own action, and those of the DynamoDB action with the same effect.</summary>
 internal sealed class JobDemands(JobCatalog jobs, string action)
 {
+    private const string Protecting = "UpdateContinuousBackups";
+
     public async Task<Outcome<Demand[]>> OfAsync(IMessage request, CancellationToken token)
     {
         if (request is ScheduleChange schedule)
         {
             return await OfScheduleAsync(schedule, token);
+        }
+
+        if (request is DiscardChangesRequest discard)
+        {
+            return OfDiscard(discard);
         }
 
         Outcome<Job?> found = await jobs.FindAsync(request as JobId ?? ((BeginVerifyRequest)request).Backup, token);
@@ -22,6 +30,8 @@ internal sealed class JobDemands(JobCatalog jobs, string action)
             (BeginVerifyRequest verify, null) => On(verify.LiveTable, "DescribeContinuousBackups"),
             (_, null) => [],
             (BeginVerifyRequest, var backup) => OnBackup(backup, "DescribeBackup"),
+            (_, { Backup: not null } backup) when action.EndsWith("DiscardHistory", StringComparison.Ordinal)
+                => [.. OnBackup(backup, "DeleteBackup"), .. On(backup.Table.Name, Protecting, backup.Table.Id)],
             (_, { Backup: not null } backup) => OnBackup(backup, "DeleteBackup"),
             (_, { Restore: { } restore }) => On(restore.TargetName, "DeleteTable"),
             (_, { Rewind: not null } rewind) => On(rewind.Table.Name, "dynacluster:BeginRewind", rewind.Table.Id),
@@ -30,10 +40,34 @@ internal sealed class JobDemands(JobCatalog jobs, string action)
                 .. On(export.Table.Name, "ExportTableToPointInTime", export.Table.Id),
                 Demand.Indirect("ExportTableToPointInTime", JobArns.Of(export, jobs.Context.Options)),
             ],
-            (_, var other) => On(other.Table.Name, "UpdateContinuousBackups", other.Table.Id),
+            (_, var other) => On(other.Table.Name, Protecting, other.Table.Id),
         };
         return found.Error is { } error ? error : demands;
     }
+
+    private Demand[] OfDiscard(DiscardChangesRequest request) => request.Consumer switch
+    {
+        ChangeConsumer.Journal =>
+        [
+            .. jobs.Context.Catalog.Current.Tables.Protected.Select(static table => table.Definition)
+                .Where(static table => table.RecoveryPeriodDays > 0)
+                .SelectMany(table => On(table.Name, Protecting)),
+        ],
+        ChangeConsumer.Kinesis => OnAllNamed(
+            request.TableName, "DisableKinesisStreamingDestination",
+            jobs.Context.Catalog.Current.Access.Of(AccessKind.DeletedTable)
+                .Where(rules => rules.TableName == request.TableName)
+                .Select(static rules => uint.Parse(rules.Name, CultureInfo.InvariantCulture))),
+        ChangeConsumer.Replica => On(request.TableName, "DeleteTableReplica"),
+        _ => OnAllNamed(
+            request.TableName, "UpdateTable",
+            jobs.Context.Catalog.Current.Streams.Where(stream => stream.TableName == request.TableName)
+                .Select(static stream => stream.Table)),
+    };
+
+    /// <summary>Deleted tables of that name may still have changes, and their Denies protect those.</summary>
+    private Demand[] OnAllNamed(string name, string equivalent, IEnumerable<uint> tables)
+        => [.. tables.Prepend(0u).Distinct().SelectMany(table => On(name, equivalent, table))];
 
     /// <summary>A schedule that keeps fewer backups, or replaces them sooner, deletes the existing ones.</summary>
     private async Task<Outcome<Demand[]>> OfScheduleAsync(ScheduleChange change, CancellationToken token)
@@ -46,7 +80,7 @@ internal sealed class JobDemands(JobCatalog jobs, string action)
             && jobs.Context.Catalog.Current.Find(backup.Table.Id)?.Definition is { } table
             && !(table.BackupSchedule is { } last && next.Keep >= last.Keep && next.IntervalMs >= last.IntervalMs);
         return backups.Error is { } error ? error
-            : On(change.TableName, change.Schedule is null ? "UpdateContinuousBackups" : "CreateBackup")
+            : On(change.TableName, change.Schedule is null ? Protecting : "CreateBackup")
                 .Concat(backups.Value.Where(IsDeletedSooner)
                     .Select(job => Demand.Indirect("DeleteBackup", JobArns.Of(job, jobs.Context.Options)))).ToArray();
     }

@@ -25,7 +25,9 @@ internal sealed class RecoveryWindows(RouterContext context, JobCatalog jobs)
             recovery.RecoveryPeriodInDays = table.RecoveryPeriodDays;
             recovery.EarliestRestorableDateTimeMs = earliest;
             recovery.LatestRestorableDateTimeMs =
-                earliest == 0 ? 0 : (await ReadJournalsAsync(token))?.LatestMs(earliest) ?? 0;
+                earliest == 0
+                    ? 0
+                    : RecoveryFacts.LatestMs(table, (await ReadJournalsAsync(token))?.LatestMs(earliest) ?? 0);
         }
 
         return new ContinuousBackupsDescription

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 namespace DynaCluster.Router.Requests;
 
 /// <summary>
-/// Logs requests that hit a bug (at most once a second), and rejected web origins, changes that are signed for
+/// Logs requests that hit a bug (at most once a second), and rejected web origins, requests that are signed for
 /// another region and a lack of memory (at most once a minute), each with the number of suppressed events.
 /// </summary>
 internal sealed partial class FailureEvents(ILogger log, TimeProvider time)
@@ -30,11 +30,11 @@ internal sealed partial class FailureEvents(ILogger log, TimeProvider time)
         }
     }
 
-    public void AddOtherRegion(string operation, string region)
+    public void AddOtherRegion(string operation, string region, string outcome)
     {
         if (_regions.Lets(out int unsaid))
         {
-            SignedForOtherRegion(log, operation, region, unsaid);
+            SignedForOtherRegion(log, operation, region, outcome, unsaid);
         }
     }
 
@@ -63,7 +63,9 @@ internal sealed partial class FailureEvents(ILogger log, TimeProvider time)
     private static partial void PageRefused(ILogger log, string origin, int unsaid);
 
     [LoggerMessage(EventId = 3, EventName = "SignedForOtherRegion", Level = LogLevel.Warning,
-        Message = "{Operation} is signed for {Region}, but is handled in this region. Send it to that region's "
-            + "endpoint, or start this node with --route-by-region. Similar events suppressed: {Unsaid}")]
-    private static partial void SignedForOtherRegion(ILogger log, string operation, string region, int unsaid);
+        Message = "{Operation} is signed for {Region}, and was {Outcome} in this region. Such requests are rejected "
+            + "unless the feature level is held. Send them to that region's endpoint, correct the client's region, or "
+            + "start this node with --route-by-region or --accept-other-regions. Similar events suppressed: {Unsaid}")]
+    private static partial void SignedForOtherRegion(
+        ILogger log, string operation, string region, string outcome, int unsaid);
 }

@@ -176,6 +176,9 @@ public sealed record RouterOptions
     /// <summary>Whether the server's data is discarded when its process exits.</summary>
     public bool IsEphemeral { get; init; }
 
+    /// <summary>Serves a request that is signed for another connected region like one for this region.</summary>
+    public bool AcceptsOtherRegions { get; init; }
+
     /// <summary>Rejects the requests that DynamoDB rejects although they have a correct result here.</summary>
     public bool IsStrict { get; init; }
 

@@ -24,7 +24,7 @@ internal static class StrictTableRules
 
     private static ApiError? CheckState(UpdateTableWire wire, TableDefinition table)
         => table.Global?.Others().Any(static one
-            => one.Status is TableReplicaStatus.Creating or TableReplicaStatus.Deleting) == true
+            => one.ShownStatus() is TableReplicaStatus.Creating or TableReplicaStatus.Deleting) == true
             ? ApiErrors.TableInUse(table.Name, "updated")
             : wire.Encryption is { } asked && table.Encryption is not null && asked.KmsKey == table.KmsKeyHere()
             ? ApiErrors.KeyUnchanged

@@ -108,7 +108,7 @@ internal sealed class TableDescriber(RouterOptions options, CatalogView catalog)
             && (ownership.Successor != 0 || table.Global.Others().Any(static one
                 => one.Status is TableReplicaStatus.Creating or TableReplicaStatus.Deleting)))
             ? TableStatus.Updating
-            : table.Status;
+            : table.ShownStatus();
 
     private static void DescribeOwnership(TableDefinition table, TableDetails details)
     {
@@ -221,7 +221,8 @@ internal sealed class TableDescriber(RouterOptions options, CatalogView catalog)
     private ReplicaDetails Describe(TableDefinition table, TableReplica replica) => new()
     {
         RegionName = replica.Region,
-        ReplicaStatus = TableWords.Of(table.Global.IsDeparting(replica) ? TableReplicaStatus.Deleting : replica.Status),
+        ReplicaStatus =
+            TableWords.Of(table.Global.IsDeparting(replica) ? TableReplicaStatus.Deleting : replica.ShownStatus()),
         ReplicaStatusDescription = replica.Problem,
         KmsMasterKeyId = table.Encryption is null ? "" : replica.KmsKey,
         ProvisionedThroughputOverride =

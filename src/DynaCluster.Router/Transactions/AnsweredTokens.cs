@@ -5,8 +5,8 @@ using Google.Protobuf;
 namespace DynaCluster.Router.Transactions;
 
 /// <summary>
-/// Remembers the most recent idempotency tokens that this router served, and their requests. A transaction's
-/// coordinator group stores its token, but a different request with the same token may have a different coordinator.
+/// Remembers the most recent idempotency tokens that this router served, and their requests. It finds a reused token
+/// that was not registered, because the cluster's feature level was held then.
 /// Thread-safe.
 /// </summary>
 internal sealed class AnsweredTokens(TimeProvider time)

@@ -43,7 +43,18 @@ internal sealed class TransactionAttempt(
     {
         try
         {
+            // A throttled transaction cannot commit, so it registers nothing.
+            Task<Outcome<bool>>? checking = TokenRegistry.IsNeeded(partitions, whole.Token)
+                && !whole.Actions[0].IsThrottled
+                    ? TokenRegistry.IsTakenAsync(partitions, whole, parts[0], token)
+                    : null;
             Outcome<TransactResponse>[] prepared = await Task.WhenAll(Others.Select(part => PrepareAsync(part, token)));
+            if (checking is not null && await checking is var taken and not { Error: null, Value: false })
+            {
+                await DropAsync(token);
+                return taken.Error is { } error ? ExplainRegistration(error) : Mismatch();
+            }
+
             if (!Array.TrueForAll(prepared, static one => one is { Error: null, Value.Verdict: TransactVerdict.Done }))
             {
                 await DropAsync(token);
@@ -117,9 +128,19 @@ internal sealed class TransactionAttempt(
         }
     }
 
-    /// <summary>A group that rejects a write because of an index group has evaluated it, and applied nothing.
-    /// </summary>
-    private static bool IsTransient(ApiError? error) => error is { Status: >= 500, Code: not ErrorCode.IndexGroupDown };
+    /// <summary>A group that rejects a write because of an index group or its disk has evaluated it, and applied
+    /// nothing.</summary>
+    private static bool IsTransient(ApiError? error)
+        => error is { Status: >= 500, Code: not (ErrorCode.IndexGroupDown or ErrorCode.DiskLow) };
+
+    /// <summary>Whatever has become of the registration, no item was written.</summary>
+    /// <inheritdoc cref="RunAsync" path="/returns"/>
+    private Outcome<TransactResponse>? ExplainRegistration(ApiError error)
+        => error.Code == ErrorCode.RangeChanged || (IsTransient(error) && parts.Length > 1)
+            ? (Outcome<TransactResponse>?)null
+            : error.Status == ApiErrors.InternalFailure.Status ? ApiErrors.NotApplied : error;
+
+    private Outcome<TransactResponse> Mismatch() => TransactionPart.Repeat(parts, TransactVerdict.Mismatch, []);
 
     /// <summary>Resolves the outcome after the decision's response was lost. The next attempt then either finds the
     /// commit under the token, or is the first to have any effect.</summary>

@@ -43,6 +43,12 @@ internal sealed class ArchiveStores : IDisposable
             ? _s3.OpenArchive(bucket)
             : new FolderStore(_directory, new SharedSpace(this, _directory, dataDisk));
 
+    /// <inheritdoc cref="S3Connection.FindObjectLockDaysAsync"/>
+    public Task<int> FindObjectLockDaysAsync(CancellationToken token)
+        => _options.Backups.ArchiveBucket is { } bucket && _s3 is not null
+            ? _s3.FindObjectLockDaysAsync(bucket, token)
+            : Task.FromResult(0);
+
     public void Dispose() => _s3?.Dispose();
 
     private static S3Connection Connect(S3Settings settings)
@@ -74,5 +80,7 @@ internal sealed class ArchiveStores : IDisposable
     private sealed class SharedSpace(ArchiveStores stores, string directory, FreeSpace dataDisk) : FreeSpace
     {
         public override bool IsLow => dataDisk.IsLow && stores.IsOnDataDisk(directory);
+
+        public override bool IsCritical => dataDisk.IsCritical && stores.IsOnDataDisk(directory);
     }
 }

@@ -52,6 +52,7 @@ internal sealed class JobRole : IJobHost, IAsyncDisposable
                     => options.Security.AllowsPlainArchive || MayBePlain(node.Host.Catalog.Current, path),
             },
             S3 = options.Backups.S3,
+            FindObjectLockDaysAsync = setup.Stores.FindObjectLockDaysAsync,
             IsArchiveNamed = options.Backups.Archive is not null,
             Runs = node.Runs,
             Gateways = router.Gateways,

@@ -163,6 +163,7 @@ public static class Roles
         KmsKeys = options.Security.KmsKeys ?? (options.IsEphemeral || options.Local is not null ? ["*"] : []),
         IsEphemeral = options.IsEphemeral,
         IsStrict = options.HasStrictValidation,
+        AcceptsOtherRegions = options.AcceptsOtherRegions,
         Origins = new PageOrigins(options.Origins),
     };
 

@@ -202,7 +202,8 @@ public sealed class ServerHost(ServerOptions options, SettingsSource settings, P
         _release = _components.Add(new ClientRelease(WhyNotReady, TimeProvider.System, Fail, _starting.Token));
         string? endpoint = await OpenApisAsync(operators, secrets, gate, router, services);
         WebApplication listener = GrpcListener.Build(
-            _grpcPort, _logging, services, secrets, new CallGate(gate, options.TakesClearText), options.DefersGrpc,
+            _grpcPort, _logging, services, secrets,
+            new CallGate(gate, options.TakesClearText) { Regions = new(router) }, options.DefersGrpc,
             _sharedPort);
         string grpc = await StartApiAsync(listener, _grpcPort.EndPoint, OptionTable.GrpcPort.Name);
         _replicator?.Start();

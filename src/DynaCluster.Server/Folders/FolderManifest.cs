@@ -15,7 +15,7 @@ public sealed record FolderManifest(int Format, int MinimumReader, int Groups)
     public const string FileName = "dynacluster.folder";
 
     /// <summary>What this program writes and the newest that it reads.</summary>
-    public const int FormatNow = 7;
+    public const int FormatNow = 8;
 
     /// <summary>The reader of the oldest supported version, which every directory needs once this version has served
     /// from it.</summary>

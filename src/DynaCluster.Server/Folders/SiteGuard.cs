@@ -33,6 +33,14 @@ internal sealed class SiteGuard(ServerOptions options, ILogger log)
                 + $"and that cannot change.{Environment.NewLine}Remove --stretch, or use an empty data directory.");
         }
 
+        if (options is { IsStorage: true, Join.Count: > 0, HasZone: false } && NodeIdentity.Find(options.Data) is null)
+        {
+            throw StartRefusedException.WrongOptions(
+                "A storage node that joins a cluster needs --zone, because a cluster with fewer than three zones keeps "
+                + $"only one copy of its data.{Environment.NewLine}Add --zone with a name such as a, b or c. A node "
+                + "that was started without the option is in zone-1.");
+        }
+
         if (_stored is not { } stored || (stored.Region, stored.Account) == (_wanted.Region, _wanted.Account)
             || readCatalog() is not { } catalog)
         {

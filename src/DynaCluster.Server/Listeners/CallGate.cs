@@ -1,5 +1,7 @@
 using DynaCluster.Consensus.Ports;
 using DynaCluster.Model.Errors;
+using DynaCluster.Protocol.Channels;
+using DynaCluster.Router.Forwarding;
 using DynaCluster.Router.Grpc;
 using DynaCluster.Router.Identity;
 using DynaCluster.Router.Requests;
@@ -19,6 +21,9 @@ public sealed class CallGate(Gatekeeper gate, bool takesClearText)
     /// then serves only ClusterStatus and ConfirmNode.</summary>
     public bool IsStarting { get; init; }
 
+    /// <summary>Null while the node is starting.</summary>
+    public OtherRegionGuard? Regions { get; init; }
+
     public Task ServeAsync(HttpContext context, RequestDelegate next)
     {
         if (FindRefusal(context) is not { } refusal)
@@ -26,6 +31,7 @@ public sealed class CallGate(Gatekeeper gate, bool takesClearText)
             return next(context);
         }
 
+        context.Response.Headers[ServerRegion.Header] = gate.Region;
         ErrorStatus.Refuse(context.Response, refusal);
         return Task.CompletedTask;
     }
@@ -47,5 +53,7 @@ public sealed class CallGate(Gatekeeper gate, bool takesClearText)
                     StatusCode.Unimplemented, "The HTTP port does not serve other regions. Use the node's gRPC port."))
             : gate.AdmitCall(context, permit, TlsListener.IsConfidential(context), shared is not null) is { } error
                 ? ErrorStatus.Of(error)
+            : !permit.IsByCertificate && Regions?.Check(context, permit) is { } misdirected
+                ? ErrorStatus.Of(misdirected)
             : null;
 }

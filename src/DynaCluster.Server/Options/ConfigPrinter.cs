@@ -58,6 +58,7 @@ public static class ConfigPrinter
         writer.WriteNumber(OptionTable.CheckInterval.Name, Seconds(options.CheckInterval));
         writer.WriteNumber(OptionTable.RegionBacklog.Name, options.RegionBacklogBytes);
         writer.WriteBoolean(OptionTable.RouteByRegion.Name, options.RoutesByRegion);
+        writer.WriteBoolean(OptionTable.AcceptOtherRegions.Name, options.AcceptsOtherRegions);
         writer.WriteBoolean(OptionTable.StrictValidation.Name, options.HasStrictValidation);
         writer.WriteBoolean(OptionTable.HoldLevel.Name, options.HoldsLevel);
         writer.WriteString(OptionTable.LogLevel.Name, options.LogLevel.ToString().ToLowerInvariant());
@@ -147,7 +148,8 @@ public static class ConfigPrinter
             (OptionTable.Buckets, backups.Buckets), (OptionTable.S3Endpoint, backups.S3?.Endpoint),
             (OptionTable.KinesisEndpoint, kinesis?.Endpoint),
             (OptionTable.KinesisRegion, kinesis?.Region),
-            (OptionTable.KinesisBacklog, $"{kinesis?.BacklogBytes}"),
+            (OptionTable.KinesisBacklog, kinesis is { BacklogBytes: < long.MaxValue }
+                ? $"{kinesis.BacklogBytes}" : null),
             (OptionTable.KinesisCredentials, kinesis is null ? null
                 : kinesis.UsesInstanceCredentials ? BackupOptions.InstanceCredentials
                 : BackupOptions.StandardCredentials),

@@ -123,6 +123,10 @@ public static class OptionTable
         new("route-by-region", "", "Forwards HTTP requests that are signed for another connected region to that "
             + "region, so that one endpoint serves all regions. Terraform needs this for global tables.");
 
+    public static readonly OptionDefinition AcceptOtherRegions =
+        new("accept-other-regions", "", "Applies a request that is signed for another connected region to this "
+            + "region's tables, instead of rejecting it. It has no effect with --auth on.");
+
     public static readonly OptionDefinition ErrorStyle =
         new("error-style", "STYLE", "The wording of validation errors: current follows DynamoDB's current messages, "
             + "and earlier its older ones. Default: current.");
@@ -188,7 +192,7 @@ public static class OptionTable
 
     public static readonly OptionDefinition Zone =
         new("zone", "NAME", "The node's availability zone. The replicas of a group are placed in different zones. "
-            + "Default: that of the last start, or zone-1.");
+            + "Default: that of the last start, or zone-1. A new storage node with --join must specify it.");
 
     public static readonly OptionDefinition Stretch =
         new("stretch", "REGION,...", "Makes the node part of a stretch cluster, which strongly consistent global "
@@ -297,7 +301,7 @@ public static class OptionTable
 
     public static readonly OptionDefinition KinesisBacklog =
         new("kinesis-backlog", "SIZE", "The maximum size of the changes that wait for Kinesis, per table and partition "
-            + "group. If it is exceeded, the oldest changes are not sent. At least 16MiB. Default: 1GiB.");
+            + "group. If it is exceeded, the oldest changes are not sent. At least 16MiB. Default: no limit.");
 
     public static readonly OptionDefinition S3Endpoint =
         new("s3-endpoint", "URL", "The S3-compatible store of --archive and --buckets, for example "
@@ -355,7 +359,7 @@ public static class OptionTable
         Encryption,
         Cluster,
         new("Splits and repairs", [Split, SplitSize, SplitBusy, SplitAfter, ReplaceAfter, CheckInterval, TransferRate]),
-        new("Region and account", [Region, Account, RegionBacklog, RouteByRegion]),
+        new("Region and account", [Region, Account, RegionBacklog, RouteByRegion, AcceptOtherRegions]),
         new("Time to live (TTL)", [TtlSweepInterval, TtlChangeInterval]),
         new("Testing and compatibility", [Ephemeral, Seed, SeedParameters, StrictValidation, ErrorStyle]),
     ];

@@ -26,7 +26,7 @@ public sealed partial class OptionsBinder
             UnquotedFault(OptionTable.KinesisEndpoint, "needs the storage role, which sends the records");
         }
 
-        long backlog = Size(OptionTable.KinesisBacklog) ?? Limits.KinesisBacklogBytesMax;
+        long backlog = Size(OptionTable.KinesisBacklog) ?? long.MaxValue;
         if (backlog < KinesisBacklogBytesMin)
         {
             Fault(OptionTable.KinesisBacklog, "must be at least 16MiB");

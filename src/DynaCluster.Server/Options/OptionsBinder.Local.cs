@@ -15,6 +15,7 @@ public sealed partial class OptionsBinder
         .. OptionTable.Security.Options.Except([OptionTable.Origins]), .. OptionTable.Encryption.Options,
         .. OptionTable.Cluster.Options, OptionTable.Advertise, OptionTable.NodePort, OptionTable.AdminBind,
         OptionTable.DaxAdvertise, OptionTable.RouteByRegion, OptionTable.RegionBacklog, OptionTable.Archive,
+        OptionTable.AcceptOtherRegions,
     ];
 
     /// <summary>Null unless the command line selects local mode.</summary>

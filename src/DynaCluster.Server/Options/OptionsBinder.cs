@@ -61,12 +61,14 @@ public sealed partial class OptionsBinder(OptionValues values)
             GrpcPort = OptionalPort(OptionTable.GrpcPort) ?? (ephemeral ? 0 : null),
             Advertise = values.Find(OptionTable.Advertise),
             Zone = Place(OptionTable.Zone) ?? "zone-1",
+            HasZone = values.Find(OptionTable.Zone) is not null,
             Site = Place(OptionTable.Site) ?? "",
             Join = Join(),
             Bootstrap = Flag(OptionTable.Bootstrap),
             Region = Name(OptionTable.Region, "us-east-1"),
             Account = Account(),
             RoutesByRegion = RoutesByRegion(roles),
+            AcceptsOtherRegions = Flag(OptionTable.AcceptOtherRegions),
             ErrorStyle = Style(),
             Throughput = Throughput(),
             HasStrictValidation = Flag(OptionTable.StrictValidation),
@@ -196,6 +198,11 @@ public sealed partial class OptionsBinder(OptionValues values)
     private bool RoutesByRegion(string[] roles)
     {
         bool routes = Flag(OptionTable.RouteByRegion);
+        if (routes && Flag(OptionTable.AcceptOtherRegions))
+        {
+            _faults.Add("--route-by-region forwards what --accept-other-regions would apply here. Remove one of them.");
+        }
+
         if (routes && !roles.Contains(RouterRole))
         {
             _faults.Add("--route-by-region needs the router role. Add router to --roles, or remove --route-by-region.");

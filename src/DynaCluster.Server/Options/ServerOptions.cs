@@ -115,6 +115,9 @@ public sealed record ServerOptions
     /// <summary>host:port of other nodes' node ports.</summary>
     public required IReadOnlyList<string> Join { get; init; }
 
+    /// <summary>The zone is specified or stored, and not the default.</summary>
+    public bool HasZone { get; init; }
+
     public required bool Bootstrap { get; init; }
 
     /// <summary>A full path, or null.</summary>
@@ -135,6 +138,8 @@ public sealed record ServerOptions
 
     /// <summary>HTTP requests go to the region for which they are signed.</summary>
     public bool RoutesByRegion { get; init; }
+
+    public bool AcceptsOtherRegions { get; init; }
 
     public bool HasConsole { get; init; } = true;
 

@@ -17,6 +17,7 @@ public enum RecordKind : uint
 
     /// <summary>The mark of the first LSI. Marks 01 to 05 are the ids of a table's LSIs.</summary>
     LocalIndexEntry = 0x02_00_01,
+    BulkReceipt = 0x02_00_FC,
     RewindMark = 0x02_00_FD,
     Tombstone = 0x02_00_FE,
     TombstoneTurn = 0x02_00_FF,
@@ -98,13 +99,13 @@ public static class RecordKinds
         or RecordKind.Shard or RecordKind.TrimMark or RecordKind.ItemCollection or RecordKind.IndexWatermark
         or RecordKind.IndexBackfill or RecordKind.ShippingPlace or RecordKind.ExpiryBackfill
         or RecordKind.PreparedTransaction or RecordKind.DecidedTransaction
-        or RecordKind.JournalState or RecordKind.KinesisCheckpoint or RecordKind.RewindMark;
+        or RecordKind.JournalState or RecordKind.KinesisCheckpoint or RecordKind.RewindMark or RecordKind.BulkReceipt;
 
     /// <summary>There is no default, so that a new kind must choose its rule (hazard E20).</summary>
     public static SplitRule OnSplit(this RecordKind kind) => kind switch
     {
         RecordKind.Item or RecordKind.LocalIndexEntry or RecordKind.GlobalIndexEntry or RecordKind.Tombstone
-            or RecordKind.ItemCollection or RecordKind.RewindMark => SplitRule.ByHash,
+            or RecordKind.ItemCollection or RecordKind.RewindMark or RecordKind.BulkReceipt => SplitRule.ByHash,
         RecordKind.ExpiryEntry or RecordKind.TombstoneTurn => SplitRule.Swept,
         RecordKind.Schema or RecordKind.DroppedTable or RecordKind.TrimMark or RecordKind.PreparedTransaction
             or RecordKind.DecidedTransaction or RecordKind.IndexWatermark or RecordKind.IndexBackfill

@@ -137,7 +137,17 @@ public static class AlertList
         {
             Condition = $"sum by (job) (increase({StreamMetricList.EarlyTrims}[1h])) > 0",
             Minutes = 0,
-            Summary = "Stream records older than 24 hours were deleted to free disk space.",
+            Summary = "An operator has discarded stream records.",
+        },
+        new("ChangesBlockWrites", "A table's writes are rejected, because its changes are kept on a low disk.",
+            "runbooks/disk-full.md")
+        {
+            Condition = $"sum by (job, table, consumer) ({StreamMetricList.BlockedGroups}) > 0",
+            Minutes = 0,
+            Summary = "Disk space is low, and {{ $labels.table }} keeps changes for the consumer "
+                + "{{ $labels.consumer }}. To give them up, run: dyna changes discard {{ $labels.consumer }}"
+                + "{{ if ne $labels.consumer `journal` }} {{ $labels.table }}{{ end }}",
+            IsCritical = true,
         },
         new("RegionLate", "Replication to another region is more than a minute behind.", "runbooks/region-lag.md")
         {

@@ -11,8 +11,13 @@ public static class OperationMetricList
         [
             BuildInfo, RecoveryPointAge, RecoveryPointLimit, RewoundItems, TokenExchanges, KeyFetches, Patterns,
             EvictedPatterns, InvariantViolations, HttpHandovers, IncrementalBackups, DamagedBackups,
-            ProxyProtocolRejections, NextStartBlocked, IndexWait, IndexWaitFailures,
+            ProxyProtocolRejections, NextStartBlocked, IndexWait, IndexWaitFailures, OtherRegionRequests,
         ];
+
+    public static MetricDefinition OtherRegionRequests { get; } = new(
+        Counter, "dynacluster.other_region_requests", "{request}",
+        "Requests that were signed for another connected region, and not forwarded. The outcome is rejected or "
+            + "accepted.", "region", "outcome");
 
     public static MetricDefinition BuildInfo { get; } = new(
         Gauge, "dynacluster.build.info", "{node}", "Always 1. The label has the version and the commit.", "version");

@@ -59,6 +59,8 @@ public sealed partial class BadDeployTests : IAsyncDisposable
         rewind = [.. rewind, "--to", await MarkTimeAsync()];
         int[] again = [.. s_victims.Where(static key => key % 10 == 0)];
         await Task.WhenAll(again.Select(key => WriteAsync(key % 20 == 0 ? _first : _second, key, amount: 2)));
+        Assert.Contains("--allow-partial", (await RunAsync(_first, rewind, expectedCode: 1)).Errors);
+        rewind = [.. rewind, "--allow-partial"];
         Assert.Contains("--allow-global", (await RunAsync(_first, rewind, expectedCode: 1)).Errors);
         rewind = [.. rewind, "--allow-global"];
 

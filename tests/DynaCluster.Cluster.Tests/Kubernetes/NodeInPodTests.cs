@@ -66,6 +66,7 @@ public sealed class NodeInPodTests
         await using ServerProcess server = ServerProcess.Launch(
         [
             "--data", folder.Path, "--join", $"127.0.0.1:{FreePorts.Take()}", "--port", "0", "--grpc-port", "0",
+            "--zone", "a",
             "--node-port", "0", "--admin-port", "0",
         ]);
         await Eventually.IsSoAsync("it waits", () => Task.FromResult(server.Output.Contains("JoinWaits")));

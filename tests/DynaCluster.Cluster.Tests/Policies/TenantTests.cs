@@ -59,7 +59,7 @@ public sealed class TenantTests(PolicyServer server)
         DescribeKinesisStreamingDestination DisableKinesisStreamingDestination EnableKinesisStreamingDestination
         UpdateKinesisStreamingDestination StartBulkPutItems DescribeBulkOperation ListBulkOperations CancelBulkOperation
         InspectNodes SetLogLevel SetDefaultProtection BeginRewind ReadRewind AccessPatterns RecentRequests
-        ResetPatterns ExamineCluster BeginAimedRewind ReadAimedRewind
+        ResetPatterns ExamineCluster BeginAimedRewind ReadAimedRewind DiscardChanges DiscardHistory
         """;
 
     private static readonly string[] s_statements =

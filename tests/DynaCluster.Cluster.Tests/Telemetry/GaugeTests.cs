@@ -16,7 +16,7 @@ public sealed class GaugeTests
     {
         int port = FreePorts.Take();
         await using RegionServer first = new("us-east-1", "--node-port", $"{port}");
-        await using RegionServer second = new("us-east-1", "--join", $"127.0.0.1:{port}");
+        await using RegionServer second = new("us-east-1", "--zone", "b", "--join", $"127.0.0.1:{port}");
         await Task.WhenAll(first.StartAsync(), second.StartAsync());
         await ShowsAsync(first, "0");
         await second.KillAsync();

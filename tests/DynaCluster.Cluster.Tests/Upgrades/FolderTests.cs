@@ -3,6 +3,7 @@ using Amazon.DynamoDBv2;
 using DynaCluster.Client;
 using DynaCluster.Client.Admin;
 using DynaCluster.Cluster.Tests.Cli.Lab;
+using DynaCluster.Cluster.Tests.Cli.Moving;
 using DynaCluster.Cluster.Tests.Disasters;
 using DynaCluster.Cluster.Tests.Elasticity;
 using DynaCluster.Cluster.Tests.Fixtures;
@@ -11,6 +12,7 @@ using DynaCluster.Cluster.Tests.Policies;
 using DynaCluster.Cluster.Tests.Replication;
 using DynaCluster.Node.Cluster;
 using DynaCluster.Processes;
+using DynaCluster.Protocol;
 
 namespace DynaCluster.Cluster.Tests.Upgrades;
 
@@ -139,6 +141,25 @@ public sealed class FolderTests
         await admin.RemoveRegionAsync("stretch-1", isLost: true, Token);
         await admin.PromoteTableAsync(RegionPair.Table, Token);
         Assert.Equal("kept", await RegionPair.ReadAsync(client, "a"));
+    }
+
+    [Fact(Explicit = true)]
+    public async Task A_folder_of_format_8_restores_its_table_without_the_writes_that_changed_nothing()
+    {
+        string archive = Path.Combine(ServerBinary.Root, "tests/DynaCluster.Cluster.Tests/Upgrades/format-8.zip");
+        using TemporaryFolder folder = new();
+        await ZipFile.ExtractToDirectoryAsync(archive, folder.Path, Token);
+        await using ServerProcess server = await ServerProcess.StartAsync(folder.Path, ["--disk-reserve", "0"]);
+        using AmazonDynamoDBClient client = Clients.Create(server.Endpoint);
+        using AdminClient admin = new(new Uri(server.Grpc).Authority);
+
+        Assert.True(Assert.Single(await admin.ListJobsAsync(JobKind.Backup, "deleted", Token)).Backup.KeepsHistory);
+        using DynaProcess restore = new(
+            folder.Path,
+            ["backup", "restore", "kept", "--at", "latest", "--to", "copy", "--endpoint", server.Endpoint]);
+        Assert.Equal(0, (await restore.EndAsync()).Item1);
+        Assert.Equal(["a 1", "b 1"], (await client.ScanAsync(new("copy") { ConsistentRead = true }, Token)).Items
+            .Select(static item => $"{item["pk"].S} {item["v"].S}").Order());
     }
 
     [Fact(Explicit = true)]

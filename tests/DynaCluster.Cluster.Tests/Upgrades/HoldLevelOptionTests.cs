@@ -19,7 +19,7 @@ public sealed class HoldLevelOptionTests
         string seed = (await admin.StatusAsync(Token)).Nodes[0].Definition.NodeAddress;
         await using ServerProcess joined = await ServerProcess.StartAsync(
             site.At("second"),
-            [.. site.Options, "--auth", "on", "--disk-reserve", "0", "--hold-level", "--join", seed]);
+            [.. site.Options, "--auth", "on", "--disk-reserve", "0", "--hold-level", "--zone", "b", "--join", seed]);
         Assert.Equal(
             [FeatureLevels.Supported, FeatureLevels.Supported],
             (await admin.StatusAsync(Token)).Nodes.Select(static node => node.Definition.Level));

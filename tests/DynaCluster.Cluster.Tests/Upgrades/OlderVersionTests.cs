@@ -89,7 +89,7 @@ public sealed class OlderVersionTests
         string address = (await admin.StatusAsync(Token)).Nodes[0].Definition.NodeAddress;
 
         await using ServerProcess joiner = ServerProcess.Launch(
-            [.. s_ports, "--data", Path.Combine(folder.Path, "2"), "--disk-reserve", "0", "--join", address],
+            [.. s_ports, "--data", Path.Combine(folder.Path, "2"), "--zone", "b", "--join", address],
             binary: isSeedOlder ? own : older);
 
         await joiner.WaitForExitAsync(Eventually.Patience);

@@ -21,6 +21,9 @@ public sealed class SimulatedArchive(SimulatedWorld world)
 
     public bool IsUnmounted { get; set; }
 
+    /// <summary>Whether it can be read, but takes no file.</summary>
+    public bool IsFull { get; set; }
+
     /// <summary>Is called with PUT, GET, LIST or DELETE and the key at the start of each call. It may throw.</summary>
     public Action<string, string> Called { get; set; } = static (_, _) => { };
 
@@ -55,6 +58,11 @@ public sealed class SimulatedArchive(SimulatedWorld world)
 
     private bool Put(string key, ReadOnlyMemory<byte> content)
     {
+        if (IsFull)
+        {
+            throw new IOException("The archive is full.");
+        }
+
         if (IsUnmounted)
         {
             StrayWrites++;

@@ -55,6 +55,21 @@ public static class BackupMutants
             },
             static _ => { }));
 
+    /// <summary>A group gives up the changes that wait for the archive as soon as a disk is low.</summary>
+    public static NodeForms DiscardsOnLowDisk(NodeForms forms) => Forge(forms, static jobs => new ForgedMessages(
+        jobs.Channel,
+        request =>
+        {
+            if (request is JournalRequest { IsBrief: true } && jobs.Cluster.Nodes.Any(static node => node.IsDiskLow))
+            {
+                _ = jobs.Channel.SendAsync(
+                    new DiscardRequest { Group = request.Group, Consumer = ChangeConsumer.Journal }, default).AsTask();
+            }
+
+            return null;
+        },
+        static _ => { }));
+
     /// <summary>A rewind leaves every item alone whose version timestamp is after the window.</summary>
     public static NodeForms RewindsByWindowEnd(NodeForms forms)
         => Rewinding(forms, static request => request.Items.ToList().ForEach(static item => item.Stamp = 0));

@@ -33,6 +33,7 @@ public sealed record Mutant(Checker Checker, Func<NodeForms, NodeForms> Apply)
             ["copies-from-lagging-follower"] = new(Checker.Restores, BackupMutants.CopiesFromLaggingFollower),
             ["counts-faulty-replicas"] = new(Checker.Health, CountsFaultyReplicas),
             ["decides-too-late"] = new(Checker.Transfers, DecidesTooLate),
+            ["discards-on-low-disk"] = new(Checker.Restores, BackupMutants.DiscardsOnLowDisk),
             ["elects-during-pause"] = new(Checker.Elections, ElectionMutants.ElectsDuringPause),
             ["evaluates-before-barrier"] = new(Checker.Counter, EvaluatesBeforeBarrier),
             ["evaluates-upon-holes"] = new(Checker.Counter, static forms => EvaluatesUponHoles(forms)),

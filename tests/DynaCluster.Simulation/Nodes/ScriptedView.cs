@@ -13,6 +13,8 @@ public sealed record ScriptedView(Func<PartitionMap?> FindMap) : IClusterView
 
     public PartitionMap? Map => FindMap();
 
+    public bool HasSafeguards { get; init; }
+
     public bool IsIsolated => false;
 
     public Func<string, TableDefinition?> Tables { get; init; } = static _ => null;

@@ -56,6 +56,7 @@ public sealed partial class SimulatedNode
             _cluster.Nodes.Count > 1 ? new LaggingPages(_cluster, life.Partitions) : life.Partitions;
         return new JobService(forms.Adjust(new JobContext
         {
+            FindObjectLockDaysAsync = static _ => Task.FromResult(0),
             Node = life.Id,
             Catalog = host.Catalog,
             Partitions = life.CreateClient(forms.Through(new JobChannel(channel, _cluster, time)), _world.Random),

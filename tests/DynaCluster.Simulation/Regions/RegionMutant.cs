@@ -2,6 +2,7 @@ using DynaCluster.Protocol;
 using DynaCluster.Replication;
 using DynaCluster.Routing;
 using DynaCluster.Simulation.Checkers;
+using DynaCluster.Simulation.Mutants;
 using DynaCluster.Simulation.Nodes;
 
 namespace DynaCluster.Simulation.Regions;
@@ -19,6 +20,11 @@ public sealed record RegionMutant
             {
                 Checker = Checker.Regions,
                 Road = static (road, random) => new ForgetfulRoad(road, random),
+            },
+            ["deletes-replica-at-once"] = new()
+            {
+                Checker = Checker.Regions,
+                Handovers = static (groups, _) => new ForgedMessages(groups, static _ => null, HideBacklog),
             },
             ["purges-tombstones-at-once"] = new()
             {
@@ -48,7 +54,7 @@ public sealed record RegionMutant
     internal Func<IPartitionChannel, SimulatedCluster, IPartitionChannel> Groups { get; init; } =
         static (groups, _) => groups;
 
-    /// <summary>The way of a replicator's client, which hands tables over, to the groups of its cluster.</summary>
+    /// <summary>The way of a replicator's client, which drains tables, to the groups of its cluster.</summary>
     internal Func<IPartitionChannel, SimulatedCluster, IPartitionChannel> Handovers { get; init; } =
         static (groups, _) => groups;
 
@@ -58,6 +64,14 @@ public sealed record RegionMutant
     /// <inheritdoc cref="LateChildren"/>
     public static RegionMutant WithLateChildren(bool areOmitted)
         => new() { Groups = (groups, cluster) => new LateChildren(groups, cluster, areOmitted) };
+
+    private static void HideBacklog(IGroupAnswer answer)
+    {
+        foreach (ShippingState lane in (answer as ReplicationResponse)?.Status?.States ?? [])
+        {
+            lane.PendingRecords = 0;
+        }
+    }
 
     /// <summary>Says of some deliveries that they were taken, and does not make them.</summary>
     private sealed class ForgetfulRoad(IRegionChannel road, Random random) : RoadDouble(road)

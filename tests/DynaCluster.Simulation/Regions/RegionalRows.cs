@@ -25,6 +25,8 @@ public sealed class RegionalRows(SimulatedRegions regions, RunReport report)
     private long _values;
     private bool _isSpread;
 
+    public string TableName { get; init; } = Name;
+
     /// <summary>Introduces the regions to each other, makes the table in the first one, and gives it a replica in each
     /// other one, the later ones by whichever region has the table already.</summary>
     /// <param name="connect">A client in a region.</param>
@@ -42,7 +44,7 @@ public sealed class RegionalRows(SimulatedRegions regions, RunReport report)
             }
         }
 
-        await ChangeAsync(connect(0), RowTable.CreateIndexed(Name), static catalog => IsActive(catalog));
+        await ChangeAsync(connect(0), RowTable.CreateIndexed(TableName), IsActive);
         for (int region = 1; region < count; region++)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(_world.Random.Next(5_000)), _world.Time);
@@ -51,7 +53,7 @@ public sealed class RegionalRows(SimulatedRegions regions, RunReport report)
             {
                 UpdateTable = new UpdateTableChange
                 {
-                    Name = Name,
+                    Name = TableName,
                     Replicas =
                     {
                         new ReplicaChange
@@ -64,7 +66,7 @@ public sealed class RegionalRows(SimulatedRegions regions, RunReport report)
             await ChangeAsync(
                 connect(_world.Random.Next(region)),
                 request,
-                catalog => catalog.Find(Name)?.Definition.Global?.Replicas.Any(replica => replica.Region == name
+                catalog => catalog.Find(TableName)?.Definition.Global?.Replicas.Any(replica => replica.Region == name
                     && replica.Status == TableReplicaStatus.Active) == true);
             _world.Trace.Add($"region {region} has a replica");
         }
@@ -137,11 +139,11 @@ public sealed class RegionalRows(SimulatedRegions regions, RunReport report)
         }
     }
 
-    private static bool IsActive(CatalogSnapshot catalog)
-        => catalog.Find(Name) is { Definition.Status: TableStatus.Active };
+    private bool IsActive(CatalogSnapshot catalog)
+        => catalog.Find(TableName) is { Definition.Status: TableStatus.Active };
 
     /// <summary>Asks until the catalog shows it: an answer may be lost, and a change may come too early.</summary>
-    private async Task ChangeAsync(Connection connection, CatalogRequest request, Func<CatalogSnapshot, bool> isDone)
+    internal async Task ChangeAsync(Connection connection, CatalogRequest request, Func<CatalogSnapshot, bool> isDone)
     {
         string said = "";
         while (!isDone(await connection.CatalogAsync(revisionMin: 0)))
@@ -157,13 +159,13 @@ public sealed class RegionalRows(SimulatedRegions regions, RunReport report)
         }
     }
 
-    private async Task<RowTable> FindAsync(Connection connection)
+    internal async Task<RowTable> FindAsync(Connection connection)
     {
         while (true)
         {
             CatalogSnapshot catalog = await connection.CatalogAsync(revisionMin: 0);
             if (catalog is { Map: { } map }
-                && catalog.Find(Name) is { Definition.Status: not TableStatus.Creating } made)
+                && catalog.Find(TableName) is { Definition.Status: not TableStatus.Creating } made)
             {
                 return new RowTable(made.Definition, map);
             }

@@ -8,7 +8,7 @@ using DynaCluster.Simulation.Worlds;
 namespace DynaCluster.Simulation.Runs;
 
 /// <summary>One run from one seed with several regions: a table spreads over them while all write it, nodes fail and
-/// the ways between regions close.</summary>
+/// the ways between regions close. One seed in three also deletes a replica of a second table.</summary>
 public static class RegionsRun
 {
     private const int ClientCount = 2;
@@ -77,10 +77,12 @@ public static class RegionsRun
             .. networkNemeses.Select(static one => one.RunAsync())]);
         RegionalRows rows = new(regions, report);
         Task spreading = rows.SpreadAsync(Connect);
+        DeletedReplica? deleted = report.Seed % 3 == 0 ? new(regions, Connect, report) : null;
         await Task.WhenAll(
-            [spreading, .. from region in Enumerable.Range(0, regions.Clusters.Count)
-                           from client in Enumerable.Range(0, ClientCount)
-                           select rows.WorkAsync(region, Connect(region), operations)]);
+            [spreading, deleted?.RunAsync() ?? Task.CompletedTask,
+                .. from region in Enumerable.Range(0, regions.Clusters.Count)
+                   from client in Enumerable.Range(0, ClientCount)
+                   select rows.WorkAsync(region, Connect(region), operations)]);
         roads.End();
         foreach (Nemesis nemesis in nemeses)
         {
@@ -94,6 +96,7 @@ public static class RegionsRun
 
         await Task.WhenAll(keepers.Select(keeper => keeper.SettleAsync(disturbing)));
         await rows.CheckAllAsync(Connect);
+        await (deleted?.CheckAllAsync() ?? Task.CompletedTask);
         await Task.WhenAll(keepers.Select(static keeper => keeper.StopAsync()));
     }
 }

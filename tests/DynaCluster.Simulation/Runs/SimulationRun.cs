@@ -91,8 +91,7 @@ public static class SimulationRun
             report.Track("appends", Start(AppendingClientCount, id => appends.WorkAsync(Connect(), id, half))),
             report.Track("indexed rows", Start(IndexingClientCount, _ => indexed.WorkAsync(Connect(), half))));
         isOver = true;
-        await watching;
-        await churning;
+        await Task.WhenAll(watching, churning);
         nemesis.End();
         networkNemesis.End();
         await keeper.SettleAsync(nemeses);
@@ -110,6 +109,7 @@ public static class SimulationRun
         await CheckCaughtUpAsync(cluster);
         SplitTotals.Check(cluster, table.Schema.Id);
         await (streamed?.CheckAllAsync() ?? Task.CompletedTask);
+        await (restores is null ? Task.CompletedTask : new LowDisks(cluster, Connect(), report).RunAsync());
         await keeper.StopAsync();
     }
 

@@ -106,10 +106,13 @@ public sealed class BackupClient(SimulatedCluster cluster, Connection connection
         JobKind.Backup, new Job { Table = new TableDefinition { Name = table }, Backup = new() { Name = "b" } }, null);
 
     /// <summary>Begins a backup as the table's schedule would, without waiting for its interval.</summary>
-    public Task<JobResponse> BeginScheduledAsync(string table) => BeginAsync(
-        JobKind.Backup,
-        new Job { Table = new() { Name = table }, Backup = new() { Name = "scheduled", IsScheduled = true } },
-        null);
+    public async Task<JobResponse> BeginScheduledAsync(string table)
+    {
+        BackupSchedule? schedule = (await UntilAsync(static _ => true)).Find(table)?.Definition.BackupSchedule;
+        Job job = new() { Table = new() { Name = table, BackupSchedule = schedule } };
+        job.Backup = new() { Name = "scheduled", IsScheduled = true };
+        return await BeginAsync(JobKind.Backup, job, null);
+    }
 
     /// <summary>Lists all jobs of a kind that have read a table, oldest first.</summary>
     public async Task<List<Job>> ListAsync(JobKind kind, string table)

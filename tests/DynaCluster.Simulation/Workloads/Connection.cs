@@ -163,6 +163,7 @@ public sealed class Connection(SimulatedWorld world, SimulatedCluster cluster, i
     {
         ScriptedView view = new(() => Map)
         {
+            HasSafeguards = site % 2 == 0, // the others stand for routers of the previous version
             Follow = (revision, _) => CatalogAsync(revision),
             SchemaVersions = table => Life?.Host?.Catalog.Current.Find(table)?.Schema.Version ?? 0,
         };

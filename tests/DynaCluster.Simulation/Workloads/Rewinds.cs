@@ -82,7 +82,7 @@ public sealed class Rewinds
 
         long[] edges = [.. Random.GetItems([.. rows.Keys], 2)
             .Select(key => HybridTime.Milliseconds(times[key].Last())).Order()];
-        RewindJob window = new() { FromMs = edges[0], ToMs = edges[1] + 1 };
+        RewindJob window = new() { FromMs = edges[0], ToMs = edges[1] + 1, AllowsPartial = true };
         window.Aim = isAimed ? new RewindAim { Attributes = { "v" } } : null;
         bool IsInWindow(ulong time) => time >= HybridTime.Of(window.FromMs) && time < HybridTime.Of(window.ToMs);
 

@@ -9,7 +9,7 @@ public sealed class InterfaceTests
     private static readonly string[] s_doors =
     [
         "IReplicatedLog", "IPartitionChannel", "IStorageEngine", "IStorageCursor", "ILogStore", "IRegionChannel",
-        "IClusterPeer", "ILogSource", "INodeEnvironment", "IReplicaStorage", "IElectionEngine",
+        "IClusterPeer", "ILogSource", "INodeEnvironment", "IReplicaStorage", "IElectionEngine", "IStorageSnapshot",
     ];
 
     /// <summary>An interface that another project implements inverts a dependency: the implementation is in a higher

@@ -4,6 +4,8 @@ import { isDenial } from './api.js'
 import { Dialog } from './dialog.js'
 import { Button, Choice, Field } from './forms.js'
 import { useAnswer } from './hooks.js'
+import { historyOf } from './jobs.js'
+import { ZONE, localTime } from './local-time.js'
 import { Grid, Waiting, wrapped } from './parts.js'
 import { denialOf } from './permissions.js'
 import { NOT_RESTORED, listBackups, useRestores } from './restores.js'
@@ -14,6 +16,7 @@ import { dateTime, size } from './text.js'
 /** @typedef {{ name: string, isNameTaken: boolean, backups: BackupSummary[] }} Deleted The newest backup is first. */
 
 const POLL_MS = 10_000
+const EARLIER = 'earlier'
 
 /** @param {BackupSummary} backup */
 const isSystem = (backup) => backup.BackupType === 'SYSTEM'
@@ -48,17 +51,27 @@ function RestoreDialog({ table: { name, isNameTaken, backups }, restore, close }
   const options = new Map(available.map((backup) => [
     backup.BackupArn, `${timeOf(backup)}: ${isSystem(backup) ? 'the state at deletion' : backup.BackupName}`,
   ]))
+  const system = available.find(isSystem)
+  const history = useAnswer(async () => system && historyOf(system.BackupArn), []).value
+  if (history) options.set(EARLIER, 'An earlier time')
+  const isEarlier = chosen === EARLIER
   /** @param {Fields} fields */
-  const act = ({ target }) => restore('RestoreTableFromBackup', target, { BackupArn: chosen })
-  return html`<${Dialog} title="Restore ${name}" verb="Restore" needs=${['dynamodb:RestoreTableFromBackup', chosen]}
-    ...${{ act, close }}>
+  const act = ({ target, time }) => isEarlier
+    ? restore('BeginRestore', target, { tableName: name, deleted: history?.id, timeMs: new Date(time).getTime() })
+    : restore('RestoreTableFromBackup', target, { BackupArn: chosen })
+  return html`<${Dialog} title="Restore ${name}" verb="Restore" ...${{ act, close }}
+    needs=${isEarlier ? ['dynacluster:BeginRestore', name] : ['dynamodb:RestoreTableFromBackup', chosen]}>
     <div class="row">
       <${Choice} label="Backup" options=${options} value=${chosen}
         onChange=${({ target }) => setChosen(target.value)} />
       <${Field} label="Table name" name="target" defaultValue=${isNameTaken ? `${name}-restored` : name} required />
     </div>
+    ${isEarlier && history && html`<${Field} label="Time (${ZONE})" name="time" type="datetime-local" step="1" required
+      min=${localTime(history.earliestMs + 999)} max=${localTime(history.latestMs)}
+      defaultValue=${localTime(history.latestMs)} />
+      <p>${`The history reaches from ${dateTime(history.earliestMs)} to ${dateTime(history.latestMs)}.`}</p>`}
     ${isNameTaken && html`<p>${`Another table is now named ${name}, so the restored one needs a different name.`}</p>`}
-    ${!available.some((backup) => backup.BackupArn === chosen && isSystem(backup))
+    ${!isEarlier && chosen !== system?.BackupArn
       && html`<p class="notice warn">This backup lacks the writes that were made after it.</p>`}
     <p>${NOT_RESTORED}</p>
   <//>`
@@ -93,7 +106,8 @@ export function DeletedTables() {
     ${progress}
     ${tables.length > 0 && html`<section aria-label="Deleted tables"><h2>Deleted tables</h2>
       <p class="quiet">These tables can be restored from their backups. If a table has point-in-time recovery, its
-        ${' '}deletion makes a system backup, which is kept for 35 days.</p>
+        ${' '}deletion makes a system backup, which is kept for 35 days, and keeps its history for its recovery
+        ${' '}period.</p>
       <${Grid} label="Backups of deleted tables" rows=${tables.map((table) => rowOf(table, () => setChosen(table)))}
         head=${['Name', 'Deleted', 'Latest backup', 'Size', 'Expires', 'All backups', 'Action']} />
     </section>`}

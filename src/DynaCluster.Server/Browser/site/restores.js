@@ -1,6 +1,6 @@
 // Lists backups, starts restores and shows their progress.
 import { html, useState } from './library.js'
-import { dynamo } from './api.js'
+import { cluster, dynamo } from './api.js'
 import { useAnswer } from './hooks.js'
 import { latestJobs } from './jobs.js'
 import { Problem, Waiting } from './parts.js'
@@ -8,7 +8,10 @@ import { denialOf } from './permissions.js'
 import { describeTable } from './schema.js'
 import { countOf } from './text.js'
 
-/** @typedef {(operation: RestoreOperation, target: string, request: object) => Promise<void>} StartRestore */
+/**
+ * For BeginRestore, the request is its source.
+ * @typedef {(kind: RestoreOperation | 'BeginRestore', target: string, request: object) => Promise<void>} StartRestore
+ */
 
 export const NOT_RESTORED = 'The new table gets the items, indexes and capacity settings. '
   + 'It does not get the stream, TTL, tags, auto scaling, deletion protection or point-in-time recovery.'
@@ -49,7 +52,8 @@ export function useRestores() {
   const [targets, setTargets] = useState(/** @type {string[]} */ ([]))
   /** @type {StartRestore} */
   async function restore(operation, TargetTableName, request) {
-    await dynamo(operation, { TargetTableName, ...request })
+    await (operation === 'BeginRestore' ? cluster(operation, { source: request, targetName: TargetTableName })
+      : dynamo(operation, { TargetTableName, ...request }))
     setTargets((before) => [...before.filter((name) => name !== TargetTableName), TargetTableName])
   }
   return { restore, progress: targets.map((name) => html`<${Restore} key=${name} name=${name} />`) }

@@ -35,6 +35,9 @@ const sum = (summary, counts) => summary.counts.filter(counts).reduce((total, on
 /** @type {(summary: RewindSummary, ...outcomes: string[]) => number} */
 export const itemsWith = (summary, ...outcomes) => sum(summary, (one) => outcomes.includes(outcomeOf(summary, one)))
 
+/** @type {(summary: RewindSummary) => number} */
+export const itemsLeftAlone = (summary) => sum(summary, (one) => !UNDONE.includes(outcomeOf(summary, one)))
+
 /** @typedef {{ table: TableDescription, summary: RewindSummary, showHistory: (key: Item) => void }} ReportProps */
 
 /** @param {ReportProps & { label: string, outcomes: string[] }} props */

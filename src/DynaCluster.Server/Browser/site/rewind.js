@@ -9,7 +9,7 @@ import { Command, PendingOrDenied, Problem, Waiting } from './parts.js'
 import { denialOf } from './permissions.js'
 import { Copying, useJournal } from './recovery.js'
 import { aimOptions, aimedRequest, describeAim, isAimed, mayHaveAim } from './rewind-aim.js'
-import { RewindReport, itemsWith } from './rewind-report.js'
+import { RewindReport, itemsLeftAlone, itemsWith } from './rewind-report.js'
 import { shellWord } from './shell.js'
 import { countOf, dateTime } from './text.js'
 
@@ -58,8 +58,8 @@ function Confirmation({ window, aim, summary, begun }) {
     'dynacluster:BeginRewind', 'dynamodb:PutItem', 'dynamodb:DeleteItem', 'dynamodb:RestoreTableToPointInTime',
   ].map((action) => [action, tableName])
   /** @param {Fields} fields */
-  async function begin({ global }) {
-    const request = { ...window, allowsGlobal: Boolean(global) }
+  async function begin({ global, partial }) {
+    const request = { ...window, allowsGlobal: Boolean(global), allowsPartial: Boolean(partial) }
     const { jobs } =
       await (isAimed(aim) ? cluster('BeginAimedRewind', aimedRequest(request, aim)) : cluster('BeginRewind', request))
     begun(jobs[0])
@@ -75,6 +75,8 @@ function Confirmation({ window, aim, summary, begun }) {
     <p><strong>${describe(window)}</strong></p>
     <p class="notice warn">${warningOf(aim)}</p>
     <p>The restored items are ordinary writes, so they reach streams, and triggers run for them.</p>
+    ${itemsLeftAlone(summary) > 0 && html`<${Checkbox} name="partial" required
+      label="I accept that items are left alone, so that a transaction may be only partly undone" />`}
     ${summary.isGlobal && html`<p>This is a global table. The other regions follow, and all must be reachable.</p>
       <${Checkbox} name="global" required
         label="I accept that the rewind can overwrite a write that another region accepts while it runs" />`}
@@ -115,7 +117,10 @@ function Summary({ table, window, aim, job, begun, showHistory }) {
   const failure = job && state === 'failed' && !isComplete && new Error(`The rewind failed: ${job.failureMessage}\n`
     + 'Some items may be restored already. To restore the rest, rewind this window again.')
   return html`${heading(job || isComplete ? 'Report' : 'Preview', window)}<${Problem} error=${failure} />
-    ${isComplete && html`<p class="notice good" role="status">The rewind is complete.</p>`}
+    ${isComplete && summary && (itemsLeftAlone(summary) === 0
+      ? html`<p class="notice good" role="status">The rewind is complete.</p>`
+      : html`<p class="notice warn" role="status">${`The rewind has ended, and has left ${
+        countOf(itemsLeftAlone(summary), 'item')} alone.`}</p>`)}
     <${PendingOrDenied} answer=${answer} what="the items of this window"
       action=${`the permission dynacluster:ReadRewind on the table, and no Deny of dynamodb:Scan${aim.filter
         && '. A filter also requires dynacluster:ReadHistory and dynamodb:GetItem for all items'}`} />

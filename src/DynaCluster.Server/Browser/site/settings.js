@@ -122,7 +122,8 @@ function DeletionEffects({ table, reload }) {
   const { TableName } = table, { isOn } = useRecovery(TableName)
   return html`
     <p>${isOn
-      ? `This deletes ${TableName} and all its items. For 35 days, you can restore its last state from the Tables page.`
+      ? `This deletes ${TableName} and all its items. From the Tables page, you can restore its last state for 35 days, `
+        + 'and earlier times during its recovery period.'
       : `This permanently deletes ${TableName} and all its items.`}
       ${Boolean(table.Replicas?.length) && ' Its replicas in other regions are not deleted.'}</p>
     ${table.DeletionProtectionEnabled && html`

@@ -122,7 +122,9 @@ type RewindSummary = {
   unchangedAttributes: string[],
 }
 type Job = {
-  id: { createdAtMs: Int64, number: number }, phase: string, table: { tableUuid: string }, failureMessage: string,
+  id: { createdAtMs: Int64, number: number }, phase: string, failureMessage: string, time: Int64,
+  table: { tableUuid: string, recoveryPeriodDays: number, recoveryWindow?: { since: Int64 } },
+  backup?: { keepsHistory: boolean },
   delay: string, parts: { isDone: boolean, items: Int64 }[], restore?: { targetName: string },
   rewind?: { fromMs: Int64, toMs: Int64, aim?: { filter: string, attributes: string[] } },
 }
@@ -142,6 +144,7 @@ type StatementPlan = {
 type ClusterResponses = Record<AccessMethod, AccessChangeResponse> & {
   AccessPatterns: AccessPatterns,
   BeginAimedRewind: { jobs: Job[] },
+  BeginRestore: { jobs: Job[] },
   BeginRewind: { jobs: Job[] },
   CapacityStatus: CapacityStatus,
   CheckAccess: {

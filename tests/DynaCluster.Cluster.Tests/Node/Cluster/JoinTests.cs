@@ -31,11 +31,12 @@ public sealed class JoinTests
             await ServerProcess.StartAsync(first.Path, ["--groups", "1", "--disk-reserve", "0"]);
         using AdminClient admin = new(new Uri(holder.Grpc).Authority);
         async Task<string> NewestAsync() => (await admin.StatusAsync(token)).Nodes[^1].Definition.NodeAddress;
+        string[] joining = ["--disk-reserve", "0", "--zone", "zone-1", "--join"];
         await using ServerProcess seed =
-            await ServerProcess.StartAsync(second.Path, ["--disk-reserve", "0", "--join", await NewestAsync()]);
+            await ServerProcess.StartAsync(second.Path, [.. joining, await NewestAsync()]);
 
         await using ServerProcess joined =
-            await ServerProcess.StartAsync(third.Path, ["--disk-reserve", "0", "--join", await NewestAsync()]);
+            await ServerProcess.StartAsync(third.Path, [.. joining, await NewestAsync()]);
 
         using AmazonDynamoDBClient client = Clients.Create(joined.Endpoint);
         await Clients.CreateTableAsync(client, "joined");

@@ -99,6 +99,40 @@ public sealed class SegmentLogStoreTests : IDisposable
         Assert.Equal(99, LastAfterCrash());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Hazard11_A_start_reports_exactly_the_writes_that_it_discards(bool isTorn)
+    {
+        CrashAfter(1, 100);
+        ChangeNewest((bytes, end) => bytes.AsSpan(end - 20, isTorn ? 20 : 0).Clear());
+
+        using SegmentLogStore store = SegmentLogStore.Open(_folder["crashed"]);
+        Assert.Equal(isTorn ? 1 : 0, store.Discarded.Count);
+    }
+
+    [Theory]
+    [InlineData("bit")]
+    [InlineData("block")]
+    [InlineData("segment")]
+    public void Hazard11_A_damaged_or_missing_last_write_is_noticed_once_the_log_was_idle(string loss)
+    {
+        using (SegmentLogStore store = SegmentLogStore.Open(_folder["crashed"], sync: true, SmallSegment))
+        {
+            Append(store, 1, 4, payloadBytes: SmallSegment / 4);
+            using NodeLogThread thread = new(new NodeLog(store, static (message, _) => Assert.Fail(message)));
+            string end = Path.Combine(_folder["crashed"], "end");
+            Assert.True(SpinWait.SpinUntil(() => File.Exists(end), TimeSpan.FromMinutes(1)));
+        }
+
+        ChangeNewest(
+            (bytes, end) => bytes.AsSpan(loss == "bit" ? (end - 1)..end : loss == "block" ? 4096.. : ..).Clear());
+
+        Assert.Contains("last acknowledged writes", Assert.Throws<LogStoreException>(() => LastAfterCrash()).Message);
+        File.Delete(Path.Combine(_folder["crashed"], "end"));
+        Assert.Equal(3, LastAfterCrash());
+    }
+
     [Fact]
     public void Hazard11_a_last_write_with_a_hole_of_zeros_is_cut_off_and_nothing_before_it()
     {

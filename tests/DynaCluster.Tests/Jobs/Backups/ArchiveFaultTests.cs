@@ -97,7 +97,7 @@ public sealed class ArchiveFaultTests
             await bed.Client.UntilAsync(static catalog => catalog.Jobs.Count == 0);
             await bed.Client.AskAsync(Schedule(3_600_000, keep: 1));
             await bed.PassAsync(5);
-            Assert.Equal(backups[1..], await ListAsync());
+            Assert.Equal(backups[1..].Select(static job => job.Id), (await ListAsync()).Select(static job => job.Id));
             Assert.Contains(
                 "failed its verification", Assert.Single((await bed.Service.CheckAsync(default)).MissingFiles));
         });
@@ -202,6 +202,21 @@ public sealed class ArchiveFaultTests
             Assert.StartsWith(problem, Assert.Single(await ProblemsAsync(bed)));
         },
         s_oneCopy);
+
+    [Theory]
+    [InlineData(0, false, null)]
+    [InlineData(60, false, null)]
+    [InlineData(59, false, "Object Lock ends after 59 days")]
+    [InlineData(0, true, "is overdue")]
+    public void The_check_finds_an_overdue_schedule_and_a_short_Object_Lock(int lockDays, bool isOverdue, string? text)
+    {
+        TableProtection table = new() { TableName = "t", NeededLockDays = 60, IsOverdue = isOverdue };
+        table.Schedule = new() { FirstAtMs = 1 };
+
+        List<string> problems = BackupHealth.Problems(new() { ObjectLockDays = lockDays, Tables = { table } }, []);
+
+        Assert.Equal(text is null ? [] : [true], problems.Select(one => one.Contains(text!)));
+    }
 
     private static async Task<List<string>> ProblemsAsync(RecoveryBed bed)
         => BackupHealth.Problems(await bed.Service.CheckAsync(default), []);

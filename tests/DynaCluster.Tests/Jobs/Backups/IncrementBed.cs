@@ -54,7 +54,7 @@ internal static class IncrementBed
         Job job = new()
         {
             Id = JobId.Create(JobKind.Backup, now, bed.Cluster.World.Random),
-            Table = new TableDefinition { Name = RecoveryBed.Name },
+            Table = new TableDefinition { Name = RecoveryBed.Name, BackupSchedule = bed.Table.BackupSchedule },
             Backup = new BackupJob { Name = "scheduled", IsScheduled = true },
         };
         job = await bed.Client.WaitAsync(await bed.Client.AskAsync(new JobRequest { Begin = new() { Job = job } }));

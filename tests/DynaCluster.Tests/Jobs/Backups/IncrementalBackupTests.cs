@@ -150,9 +150,14 @@ public sealed class IncrementalBackupTests
     {
         bed.Archive.IsUnreachable = true;
         await bed.FillAsync(2, count: 3);
-        bed.Node.IsDiskLow = true;
         await bed.PassAsync(3);
-        (bed.Archive.IsUnreachable, bed.Node.IsDiskLow) = (false, false);
+        foreach (uint group in bed.Cluster.DataGroups)
+        {
+            await bed.Client.AskAsync(new DiscardRequest { Group = group, Consumer = ChangeConsumer.Journal });
+        }
+
+        await bed.PassAsync(3);
+        bed.Archive.IsUnreachable = false;
         await bed.Client.UntilAsync(static one => RecoveryFacts.CheckArchive(one.Recovery, one.Nodes.Values) is null);
 
         Assert.Contains("recovery window", (await bed.NextAsync()).Backup.FullReason);

@@ -29,7 +29,8 @@ internal static class RewindBed
         {
             long fromMs = await bed.MarkTimeAsync();
             await writes();
-            return new RewindWindow { TableName = RecoveryBed.Name, FromMs = fromMs, ToMs = await bed.MarkTimeAsync() };
+            long toMs = await bed.MarkTimeAsync();
+            return new() { TableName = RecoveryBed.Name, FromMs = fromMs, ToMs = toMs, AllowsPartial = true };
         }
 
         public Task<JobsResponse> BeginRewindAsync(RewindWindow window)

@@ -43,6 +43,48 @@ public sealed class RewindTests
     });
 
     [Fact]
+    public void A_rewind_that_would_undo_half_a_transaction_changes_nothing() => RecoveryBed.Run(async bed =>
+    {
+        await bed.PrepareRewindAsync();
+        RewindWindow window = await bed.WindowAsync(() => bed.TransactAsync([Item("key-0", 2), Item("key-1", 2)]));
+        await bed.PutAsync(Item("key-1", 9));
+        SortedDictionary<string, string> before = await bed.ReadAsync();
+        window.AllowsPartial = false;
+
+        Job job = await bed.WaitForRewindAsync(await bed.BeginRewindAsync(window));
+
+        Assert.Equal((JobPhase.Failed, ApiErrors.RewindPartial.Message), (job.Phase, job.FailureMessage));
+        Assert.Equal(before, await bed.ReadAsync());
+    });
+
+    [Fact]
+    public void A_later_write_that_changed_nothing_keeps_its_item_and_is_in_no_restore() => RecoveryBed.Run(async bed =>
+    {
+        await bed.PrepareRewindAsync();
+        RewindWindow window =
+            await bed.WindowAsync(() => Task.WhenAll(bed.DeleteAsync("key-0"), bed.PutAsync(Item("key-1", 2))));
+        await Task.WhenAll(bed.DeleteAsync("key-0"), bed.PutAsync(Item("key-1", 2)), bed.DeleteAsync("never"));
+        SortedDictionary<string, string> before = await bed.ReadAsync();
+
+        Assert.Equal(["key-0 Deleted ChangedLater", "key-1 Changed ChangedLater"], await bed.PreviewAsync(window));
+        await bed.RewindAsync(window);
+
+        Assert.Equal(before, await bed.ReadAsync());
+        Assert.Equal(before, await bed.RestoreAsync());
+    });
+
+    [Fact]
+    public void A_restored_item_that_is_written_again_was_not_left_alone() => RecoveryBed.Run(async bed =>
+    {
+        await bed.PrepareRewindAsync();
+        RewindWindow window = await bed.WindowAsync(() => bed.PutAsync(Item("key-0", 2)));
+        await bed.RewindAsync(window);
+        await bed.PutAsync(Item("key-0", 9));
+
+        Assert.Equal(["key-0 Changed Restored"], await bed.PreviewAsync(window));
+    });
+
+    [Fact]
     public void A_rewind_can_be_repeated_and_rewound_and_is_in_the_journal() => RecoveryBed.Run(async bed =>
     {
         await bed.PrepareRewindAsync();

@@ -211,6 +211,7 @@ public sealed class ImportRunnerTests : IPartitionChannel, IDisposable
     /// <summary>Node 2 leads the catalog.</summary>
     private JobContext ContextOf(ulong node, bool isDown = false) => new()
     {
+        FindObjectLockDaysAsync = static _ => Task.FromResult(0),
         Node = node,
         Catalog = _catalog,
         Host = new SimulatedJobHost(),

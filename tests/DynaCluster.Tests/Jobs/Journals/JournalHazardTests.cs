@@ -120,22 +120,35 @@ public sealed class JournalHazardTests
         Assert.Contains((await bed.MarkAsync(1)).State.Inexact, one => one.Low < before && before <= one.High);
     });
 
-    [Fact]
-    public void HazardR09_Low_disk_space_gives_up_the_journal_and_restarts_the_window() => RecoveryBed.Run(async bed =>
-    {
-        await bed.ProtectAsync();
-        ulong since = bed.Table.RecoveryWindow.Since;
-        bed.Archive.IsUnreachable = true;
-        await bed.FillAsync(1);
-        await bed.PassAsync(2);
-        Assert.True(KeepsChanges(bed));
-        bed.Node.IsDiskLow = true;
-        await bed.Client.UntilAsync(_ => !KeepsChanges(bed));
-        await bed.FillAsync(2);
-        (bed.Archive.IsUnreachable, bed.Node.IsDiskLow) = (false, false);
-        await bed.Client.UntilAsync(_ => bed.Table.RecoveryWindow is { CopiedAtMs: > 0 } now && now.Since > since);
-        Assert.Equal(await bed.ReadAsync(), await bed.RestoreAsync());
-    });
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void HazardR09_A_low_disk_rejects_writes_and_only_an_operator_gives_up_the_journal(bool isGivenUp)
+        => RecoveryBed.Run(async bed =>
+        {
+            await bed.ProtectAsync();
+            ulong since = bed.Table.RecoveryWindow.Since;
+            bed.Archive.IsUnreachable = true;
+            await bed.FillAsync(1);
+            bed.Node.IsDiskLow = true;
+            await bed.PassAsync(10);
+            WriteResponse late = await bed.Client.AskAsync(NodeItems.Put(bed.Catalog, bed.Table, NodeItems.Key("k")));
+            Assert.Equal(
+                (ApiErrors.JournalWaits(RecoveryBed.Name).Message, true), (late.Error?.Message, KeepsChanges(bed)));
+
+            foreach (uint group in isGivenUp ? bed.Cluster.DataGroups : [])
+            {
+                await bed.Client.AskAsync(new DiscardRequest { Group = group, Consumer = ChangeConsumer.Journal });
+            }
+
+            await bed.Client.UntilAsync(_ => KeepsChanges(bed) != isGivenUp);
+            (bed.Archive.IsUnreachable, bed.Node.IsDiskLow) = (false, false);
+            await bed.PassAsync(10);
+            await bed.FillAsync(2);
+
+            Assert.Equal(await bed.ReadAsync(), await bed.RestoreAsync());
+            Assert.Equal((since, isGivenUp), (bed.Table.RecoveryWindow.Since, bed.Table.RecoveryWindow.Gaps.Count > 0));
+        });
 
     [Fact]
     public void HazardR16_The_last_changes_of_a_deleted_table_wait_for_the_archive() => RecoveryBed.Run(async bed =>

@@ -167,8 +167,8 @@ public sealed class FullBackupTests
             bed.Archive.Gate = (verb, key)
                 => verb == "GET" && key.Contains("/fulls/") && key.Contains("-data-") ? reads.Task : Task.CompletedTask;
             await bed.ScheduleAsync(keep: 1);
-            Job open = (await bed.Client.UntilAsync(static one => one.Jobs.Any(job => job.Id.Kind == JobKind.Verify)))
-                .Jobs.Single(static job => job.Id.Kind == JobKind.Verify);
+            static bool IsOfFull(Job job) => job is { Id.Kind: JobKind.Verify, Source.IsScheduled: false };
+            Job open = (await bed.Client.UntilAsync(static one => one.Jobs.Any(IsOfFull))).Jobs.Single(IsOfFull);
 
             await bed.Client.AskAsync(new JobRequest { Note = new() { Id = open.Id, FailureMessage = "cancelled" } });
             Assert.Empty(await bed.ListDamagedAsync());
@@ -176,7 +176,8 @@ public sealed class FullBackupTests
             await bed.SweepAsync();
 
             Assert.Equal(
-                [JobPhase.Failed, JobPhase.Completed], (await bed.ListAsync(JobKind.Verify)).Select(job => job.Phase));
+                [JobPhase.Failed, JobPhase.Completed],
+                (await bed.ListAsync(JobKind.Verify)).Where(IsOfFull).Select(job => job.Phase));
         },
         IncrementBed.Forms);
 

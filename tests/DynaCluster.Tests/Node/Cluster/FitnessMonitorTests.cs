@@ -97,11 +97,11 @@ public sealed class FitnessMonitorTests : IAsyncLifetime
         await using FitnessMonitor watch = Watch();
         _others[1].Space.SetLow(true);
         await watch.PollAsync();
-        Assert.True(watch.Disks.IsLowOnAnyOf(new(11, 12, 13)));
-        Assert.False(watch.Disks.IsLowOnAnyOf(new(11, 13)));
+        Assert.True(watch.Disks.IsLowOnQuorum(new(11, 12)));
+        Assert.False(watch.Disks.IsLowOnQuorum(new(11, 12, 13)));
         _others[1].Space.SetLow(false);
         await watch.PollAsync();
-        Assert.False(watch.Disks.IsLowOnAnyOf(new(11, 12, 13)));
+        Assert.False(watch.Disks.IsLowOnQuorum(new(11, 12)));
     }
 
     [Fact]

@@ -35,7 +35,7 @@ public sealed class ChangeLogMaintainerTests
         });
 
     [Fact]
-    public void A_longer_retention_outlives_a_split_and_ends_early_when_a_disk_is_low()
+    public void A_longer_retention_outlives_a_split_and_a_low_disk_until_an_operator_ends_it()
         => SplitBed.Run(nodes: 1, new ElasticForms(), s_times, async bed =>
         {
             TableTag week = new() { Key = StreamRetention.Tag, Value = "168" };
@@ -61,6 +61,12 @@ public sealed class ChangeLogMaintainerTests
 
             bed.Cluster.Nodes[0].IsDiskLow = true;
             await Task.Delay(s_times.Retention, bed.Cluster.World.Time); // virtual time, well within the week
+            Assert.Single((await bed.AskAsync(read)).Changes);
+
+            DiscardRequest discard =
+                new() { Group = split.Child, Consumer = ChangeConsumer.Stream, TableName = "rows" };
+            discard.Tables.Add(table.Schema.Id);
+            Assert.True((await bed.AskAsync(discard)).HasDiscarded);
             Assert.True((await bed.AskAsync(read)).Trimmed);
         });
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using DynaCluster.Model;
+using DynaCluster.Model.Errors;
 using DynaCluster.Model.Time;
 using DynaCluster.Node.Cluster;
 using DynaCluster.Protocol;
@@ -69,13 +70,14 @@ public sealed class NodeSliceTests : IDisposable
     }
 
     [Fact]
-    public async Task Hazard23_On_a_full_disk_deletes_of_other_regions_are_taken_and_items_come_later()
+    public async Task Hazard23_On_a_full_disk_other_regions_keep_their_items_and_the_deletes_that_free_nothing()
     {
         await using ClusterNode node = await StartAsync(reserve: 1L << 50);
         TableDefinition table = await MakeGlobalAsync(node);
         RequestError error = (await DeliverAsync(node, table, RegionsBed.Version("a", 1, 50, OtherRegion))).Error;
         ReplicationResponse deleted = await DeliverAsync(node, table, RegionsBed.Version("a", null, 50, OtherRegion));
-        Assert.Equal((RequestFate.Refused, 1u), (error.Fate, deleted.Batch.Taken));
+        Assert.Equal((RequestFate.Refused, RequestFate.Refused), (error.Fate, deleted.Error.Fate));
+        Assert.Equal(ApiErrors.DeleteIsStreamed(table.Name).Message, deleted.Error.Message);
     }
 
     private static uint OtherRegion => RegionId.Of("eu-west-1");

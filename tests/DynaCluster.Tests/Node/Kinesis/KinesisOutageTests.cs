@@ -1,3 +1,4 @@
+using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
 using DynaCluster.Simulation.Workloads;
 using DynaCluster.Tests.Node.Splitting;
@@ -8,11 +9,10 @@ public sealed class KinesisOutageTests
 {
     [Theory]
     [InlineData(false, false, 660, true)]
-    [InlineData(true, false, 20, true)]
-    [InlineData(true, false, 40, false)]
-    [InlineData(false, true, 540, true)]
-    [InlineData(false, true, 660, false)]
-    public void A_change_outlasts_an_outage_unless_the_disk_is_low_or_the_destination_is_disabled(
+    [InlineData(true, false, 60, true)]
+    [InlineData(true, false, 60, false)]
+    [InlineData(false, true, 660, true)]
+    public void A_change_outlasts_an_outage_and_a_low_disk_unless_an_operator_discards_it(
         bool isDiskLow, bool disables, int outageSeconds, bool isDelivered) => SplitBed.Run(async bed =>
     {
         Task PassAsync(int seconds) => Task.Delay(TimeSpan.FromSeconds(seconds), bed.Cluster.World.Time); // virtual
@@ -28,6 +28,14 @@ public sealed class KinesisOutageTests
         Assert.Null((await bed.Client.WriteAsync(table.Put(SplitBed.Kept, 1)))!.Error);
         await (disables ? ChangeAsync(KinesisStatus.Disabling) : Task.CompletedTask);
         await PassAsync(outageSeconds);
+        Assert.Equal(
+            isDiskLow ? ApiErrors.KinesisWaits("rows").Message : null,
+            disables ? null : (await bed.Client.WriteAsync(table.Put(SplitBed.Kept, 2)))!.Error?.Message);
+        foreach (uint group in isDelivered ? [] : bed.Cluster.DataGroups)
+        {
+            await bed.AskAsync(
+                new DiscardRequest { Group = group, Consumer = ChangeConsumer.Kinesis, TableName = "rows" });
+        }
 
         (bed.Cluster.IsKinesisDown, bed.Cluster.Nodes[0].IsDiskLow) = (false, false);
         await PassAsync(30);

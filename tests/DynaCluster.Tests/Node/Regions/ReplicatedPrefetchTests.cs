@@ -78,6 +78,8 @@ public sealed class ReplicatedPrefetchTests : IDisposable
 
         public void Warm(ColumnFamily family, IReadOnlyList<byte[]> keys) => _inner.Warm(family, keys);
 
+        public IStorageSnapshot OpenSnapshot() => _inner.OpenSnapshot();
+
         public StorageBatch CreateBatch() => _inner.CreateBatch();
 
         public void Write(StorageBatch batch) => _inner.Write(batch);

@@ -71,6 +71,17 @@ public sealed class RunGuardTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task HazardX20_A_stray_call_does_not_hold_an_established_cluster()
+    {
+        RunGuard guard = Start();
+
+        guard.Exchange.Respond(new Greeting(From(2, ThisRun)) { ClusterId = "another" });
+
+        await guard.ConfirmAsync(acceptsLoss: false, Token);
+        Assert.Equal((null, null, 0), (_ledger.Current.FormerPeer, guard.Doubt, _node.Restarts));
+    }
+
+    [Fact]
     public void HazardX3_A_meeting_expires()
     {
         RunGuard guard = Start();

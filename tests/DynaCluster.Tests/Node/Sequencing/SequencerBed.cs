@@ -57,8 +57,13 @@ internal sealed class SequencerBed : IDisposable
             Definitions = id => id == Definition.Id ? Definition : null,
             Backlog = Backlog,
             Deliveries = new(new(), static () => null),
+            HasSafeguards = static () => true,
+            Disk = new(new(1, FreeSpace.Unlimited, new(), TimeProvider.System), Log, Schemas),
             SchemaEffects =
-                [ExpiryGenerations.Change, ShippingPositions.Change, Tombstones.Change, StreamShards.Change],
+            [
+                ExpiryGenerations.Change, ShippingPositions.Change, Tombstones.Change, StreamShards.Change,
+                BulkReceipts.Change,
+            ],
             Region = region,
             ClockOffsetMax = Limits.ClockOffsetMax,
             GatheredOperations = pace.Gathered,
@@ -74,7 +79,6 @@ internal sealed class SequencerBed : IDisposable
         State.Changed = changes.Pulse;
         Core = new GroupCore
         {
-            Disks = new(1, FreeSpace.Unlimited, new(), TimeProvider.System),
             Log = Log,
             State = State,
             Schemas = Schemas,

@@ -1,5 +1,6 @@
 using DynaCluster.Model.Changes;
 using DynaCluster.Node.Sequencing;
+using DynaCluster.Node.Streams;
 using Xunit;
 
 namespace DynaCluster.Tests.Node.Streams;
@@ -54,8 +55,9 @@ public sealed class ChangeRetentionTests : IDisposable
         long young = _bed.Change();
         _bed.Time.Advance(TimeSpan.FromHours(23));
 
-        Assert.Equal(new ChangeOffset(young, 0), _bed.Retention.Shortened().FirstKept(ChangeLogBed.Table));
-        Assert.Empty(_bed.Retention.Shortened().ExpiredShards(ChangeLogBed.Table));
+        ChangeRetention shortened = _bed.Retention.Shortened(TimeSpan.FromDays(1));
+        Assert.Equal(new ChangeOffset(young, 0), shortened.FirstKept(ChangeLogBed.Table));
+        Assert.Empty(shortened.ExpiredShards(ChangeLogBed.Table));
     }
 
     [Fact]

@@ -123,9 +123,11 @@ internal sealed class TransactionBed : IPartitionChannel
     }
 
     /// <summary>A router that has heard of nothing yet.</summary>
-    public TransactionClient NewRouter() => new(
+    /// <param name="registers">False for a router of the previous version, or one whose level is held.</param>
+    public TransactionClient NewRouter(bool registers = false) => new(
         new PartitionClient(
-            this, new ScriptedView(static () => Map), _world.Time, new Random(++_seed)), new Random(++_seed));
+            this, new ScriptedView(static () => Map) { HasSafeguards = registers }, _world.Time, new Random(++_seed)),
+        new Random(++_seed));
 
     /// <summary>The node of a group has no rest any more until the gate is opened.</summary>
     /// <param name="concerns">Selects the requests to block.</param>

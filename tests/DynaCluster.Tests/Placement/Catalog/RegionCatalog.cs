@@ -31,6 +31,9 @@ internal sealed class RegionCatalog
 
     public TimeSpan SeedHold { get; init; } = GroupSettings.DefaultSeedHold;
 
+    /// <summary>Whether the other regions get a deleted replica's last writes, so that it can go.</summary>
+    public bool DeliversWrites { get; set; } = true;
+
     /// <summary>The table "tab", or null.</summary>
     public TableDefinition? Table => Edit().FindTable("tab");
 
@@ -200,6 +203,9 @@ internal sealed class RegionCatalog
         return Apply(edit => (Outcome<CatalogResponse>)RegionRules.HandOver(edit, change, Now)).Value.Table is not null;
     }
 
+    public Outcome<TableDefinition> EndDrain(string region)
+        => Apply(edit => RegionRules.EndDrain(edit, new() { Table = "tab", Region = region }, Now));
+
     public Outcome<NodeDefinition> Register(NodeDefinition node)
         => Apply(edit => NodeRules.RegisterNode(edit, new() { Node = node }, Now));
 
@@ -265,6 +271,11 @@ internal sealed class RegionCatalog
     public int Settle()
     {
         int steps = 0;
+        if (DeliversWrites && Table is { } own && own.IsDraining())
+        {
+            Assert.Null(EndDrain(Name).Error);
+        }
+
         while (Table is { } table && TableFacts.IsUnfinished(table))
         {
             Assert.True(++steps < 20, $"The table does not come to rest: {table}");

@@ -194,7 +194,7 @@ public sealed class GlobalTableChangesTests
         IReadOnlyList<TableDefinition> early = _us.News;
         _eu.DeleteReplica("us");
         _eu.Hear(early);
-        Assert.Equal(TableReplicaStatus.Deleting, _eu.StatusOf("us"));
+        Assert.Equal(TableReplicaStatus.Deleting, _eu.Table?.Global.Others().Single().ShownStatus());
     }
 
     [Fact]
@@ -224,6 +224,7 @@ public sealed class GlobalTableChangesTests
         AddReplica(_us);
         uint before = _us.Table!.Id; // it is there
         _eu.DeleteReplica("us");
+        _eu.EndDrain("us");
         _eu.Settle();
         _eu.Forget("us");
         _eu.Add(RegionCatalog.Definition("us"));
@@ -303,6 +304,7 @@ public sealed class GlobalTableChangesTests
     {
         AddReplica(_us);
         _eu.DeleteReplica("us");
+        RegionCatalog.Meet(_eu, _us);
         Assert.Null(TableSchemas.From(_eu.Table!).Replication); // it is there
     }
 

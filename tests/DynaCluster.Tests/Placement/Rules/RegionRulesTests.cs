@@ -113,6 +113,8 @@ public sealed class RegionRulesTests
         regions[0].AddReplica("us");
         regions[0].Settle();
         regions[0].DeleteReplica("us");
+        Assert.NotNull(regions[0].Forget("us").Error); // it may have writes that no other region has
+        regions[0].EndDrain("us");
         regions[0].Forget("us");
         Assert.Equal(TableReplicaStatus.Removed, regions[0].StatusOf("us"));
     }

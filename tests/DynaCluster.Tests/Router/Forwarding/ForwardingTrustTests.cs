@@ -103,16 +103,21 @@ public sealed class ForwardingTrustTests
     }
 
     [Theory]
-    [InlineData("DeleteTable", "eu-west-1", 1)]
-    [InlineData("DescribeTable", "eu-west-1", 0)]
-    [InlineData("DeleteTable", "us-east-1", 0)]
-    [InlineData("DeleteTable", "local", 0)]
-    public async Task Without_the_option_changes_for_another_known_region_run_here_with_one_warning(
-        string operation, string region, int warnings)
+    [InlineData("DeleteTable", "eu-west-1", "", 1)]
+    [InlineData("DescribeTable", "eu-west-1", "", 1)]
+    [InlineData("DeleteTable", "eu-west-1", "held", 1)]
+    [InlineData("DeleteTable", "eu-west-1", "accepts", 0)]
+    [InlineData("DeleteTable", "us-east-1", "", 0)]
+    [InlineData("DeleteTable", "local", "", 0)]
+    public async Task A_request_for_another_connected_region_is_rejected_unless_the_level_or_an_option_allows_it(
+        string operation, string region, string mode, int warnings)
     {
         LinkLog log = new(1);
-        RouterHost router = new(log: log);
+        RouterHost router = new(new() { AcceptsOtherRegions = mode == "accepts" }, log);
         router.Partitions.Introduce("eu-west-1");
+        router.Partitions.Edit(
+            edit => edit.Define(new(edit.FindCluster()) { UsedLevel = mode == "held" ? 0 : FeatureLevels.Safeguards }));
+        bool isRejected = region == "eu-west-1" && mode == "";
         for (int i = 0; i < 2; i++)
         {
             DoorAnswer answer = await router.SendAsync(request =>
@@ -122,7 +127,8 @@ public sealed class ForwardingTrustTests
                 request.ContentType = "application/x-amz-json-1.0";
                 request.Body = new MemoryStream("""{"TableName":"abc"}"""u8.ToArray());
             });
-            Assert.Equal("ResourceNotFoundException", answer.Error);
+            Assert.Equal(isRejected ? "InvalidSignatureException" : "ResourceNotFoundException", answer.Error);
+            Assert.Equal(isRejected, answer.Text.Contains("an endpoint of eu-west-1", StringComparison.Ordinal));
         }
 
         Assert.Equal(warnings, log.Events.Count(static logged => logged.Event == "SignedForOtherRegion"));

@@ -109,6 +109,11 @@ public sealed class MutantTests
 
     [Fact(Explicit = true)]
     [Trait("Suite", "backups")]
+    public void HazardR09_mutant_that_discards_the_journal_on_a_low_disk_is_found()
+        => AssertFound(NodeForms.Real.WithBackups(), "discards-on-low-disk");
+
+    [Fact(Explicit = true)]
+    [Trait("Suite", "backups")]
     public void HazardR04_mutant_whose_resolved_time_ignores_prepared_transactions_is_found()
         => AssertFound(NodeForms.Three.WithBackups(), "resolves-past-transactions");
 

@@ -35,6 +35,7 @@ public sealed class RegionsRunTests
     [Theory(Explicit = true)]
     [Trait("Suite", "regions")]
     [InlineData("confirms-without-delivery")]
+    [InlineData("deletes-replica-at-once")]
     [InlineData("purges-tombstones-at-once")]
     public void A_mutant_of_what_brings_regions_together_is_found(string mutant)
     {

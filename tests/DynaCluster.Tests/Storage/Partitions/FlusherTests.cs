@@ -199,6 +199,8 @@ internal sealed class FailingEngine : IStorageEngine
 
     public PooledValue? Read(ColumnFamily family, ReadOnlySpan<byte> key) => _engine.Read(family, key);
 
+    public IStorageSnapshot OpenSnapshot() => _engine.OpenSnapshot();
+
     public StorageBatch CreateBatch() => _engine.CreateBatch();
 
     public void Write(StorageBatch batch) => _engine.Write(batch);

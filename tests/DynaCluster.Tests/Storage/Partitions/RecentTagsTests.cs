@@ -110,7 +110,8 @@ public sealed class RecentTagsTests : IDisposable
     /// <summary>If GetItem, Query or Scan can show a new kind, it needs tags. Otherwise, add it here.</summary>
     [Fact]
     public void HazardD15_Every_kind_of_record_has_tags_or_is_known_to_need_none() => Assert.Equal(
-        "Catalog Change DecidedTransaction DroppedTable ExpiryBackfill ExpiryEntry GroupState IndexBackfill "
+        "BulkReceipt Catalog Change DecidedTransaction DroppedTable ExpiryBackfill ExpiryEntry GroupState "
+            + "IndexBackfill "
             + "IndexHandover IndexWatermark ItemCollection JournalState KinesisCheckpoint KinesisFeed LocalIndexEntry "
             + "Membership OrphanSweep PreparedTransaction Recording RewindMark Schema Shard ShippingPlace Split "
             + "TableTotals Tombstone TombstoneTurn TrimMark",

@@ -76,6 +76,7 @@ public sealed class RecordKindTests
         RecordKind.Item => s_item,
         RecordKind.ExpiryEntry => ExpiryKeys.Key(Table, 1, 77, s_item),
         RecordKind.LocalIndexEntry => Key(Table, 3, 0, 0, 0, 0, 0, 0, 0, 9),
+        RecordKind.BulkReceipt => BulkReceipts.KeyOf(s_item),
         RecordKind.RewindMark => RewindMarks.KeyOf(s_item),
         RecordKind.Tombstone => TombstoneKeys.Of(s_item),
         RecordKind.TombstoneTurn => TombstoneKeys.TurnOf(77, s_item),
