@@ -14,6 +14,7 @@ usage: ./dev bench NAME [options]
   log       The replicated log compared with a three-member etcd; strong reads; the cost when idle.
   changes   The cost of a stream and of a GSI for PutItem, the lag of the index, and GetRecords. Needs wrk.
   consistent-indexes  The latency and CPU time of PutItem with and without consistent indexes, on three nodes.
+  tokens    The latency and CPU time of transactions with and without a token, within one group and across two.
   trigger   The delay of dyna trigger at one node's peak PutItem rate. Needs wrk.
   backfill  Adding a GSI to 200,000 items while clients write and a leader is killed.
   vectors   SearchVectors on up to a million embeddings, compared with faiss. Redraws its plot. Needs npm and micromamba.

@@ -133,6 +133,8 @@ Command consistentIndexes = new("consistent-indexes", "Measure the cost of consi
 };
 consistentIndexes.SetAction(async (parsed, _) => Exit(parsed,
     await new ConsistentIndexCost(parsed.GetValue(pairs), parsed.GetValue(seconds)).RunAsync()));
+Command tokens = new("tokens", "Measure the cost of a transaction's token.") { pairs, seconds };
+tokens.SetAction((parsed, _) => new TokenCost(parsed.GetValue(pairs), parsed.GetValue(seconds)).RunAsync());
 Option<int> loaded = new("--seconds") { Description = "Seconds of load.", DefaultValueFactory = _ => 30 };
 Option<FileInfo> dyna = new Option<FileInfo>("--dyna")
 {
@@ -232,7 +234,7 @@ RootCommand root = new("Runs DynaCluster's benchmarks. Each result is compared w
     regionsBench, backups, catalog, trigger, checks, DiskCommand.Create(pairs, seconds, Exit),
     production.CreateProduction(seconds), production.CreateScale(), production.CreateRegression(seconds),
     VectorCommand.Create(pairs, seconds, Exit, GraphFile), AgingCommand.Create(seconds, Exit),
-    LargeNodeCommand.Create(Exit),
+    LargeNodeCommand.Create(Exit), tokens,
 };
 return await root.Parse(args).InvokeAsync();
 

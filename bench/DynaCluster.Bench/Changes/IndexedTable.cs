@@ -1,6 +1,5 @@
-using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
-using DynaCluster.Bench.Capacity;
+using DynaCluster.Bench.Clusters;
 
 namespace DynaCluster.Bench.Changes;
 
@@ -12,8 +11,7 @@ internal sealed class IndexedTable(Target cluster, string name) : IDisposable
 
     private static readonly string s_filling = new('x', 980);
 
-    private readonly ConcurrentQueue<HttpConnection>[] _idle =
-        [.. cluster.Endpoints.Select(static _ => new ConcurrentQueue<HttpConnection>())];
+    private readonly NodeConnections _nodes = new(cluster);
 
     private int _puts;
 
@@ -35,22 +33,13 @@ internal sealed class IndexedTable(Target cluster, string name) : IDisposable
         await CountAsync(http, $",\"IndexName\":\"by-g\",\"ConsistentRead\":{(isTagged ? "true" : "false")}");
     }
 
-    public async Task PutAsync()
+    public Task PutAsync()
     {
-        int number = Interlocked.Increment(ref _puts), key = number % Keys, node = number % _idle.Length;
-        HttpConnection connection = _idle[node].TryDequeue(out HttpConnection? idle)
-            ? idle
-            : new HttpConnection(new Uri(cluster.Endpoints[node])).Open();
-        int status = await connection.CallAsync(HttpConnection.Request("PutItem", $$"""
+        int number = Interlocked.Increment(ref _puts), key = number % Keys;
+        return _nodes.CallAsync(number, "PutItem", $$"""
             {"TableName":"{{name}}","Item":{"pk":{"S":"{{Dataset.Key(key)}}"},"g":{"S":"g{{key % 100}}"},
              "n":{"N":"{{number}}"},"v":{"S":"{{s_filling}}"} } }
-            """));
-        if (status != 200)
-        {
-            throw new InvalidOperationException($"PutItem to {name}: {status} {connection.Body}");
-        }
-
-        _idle[node].Enqueue(connection);
+            """);
     }
 
     /// <summary>Runs a load, and counts the servers' CPU time until the index has all of its puts.</summary>
@@ -73,13 +62,7 @@ internal sealed class IndexedTable(Target cluster, string name) : IDisposable
         throw new InvalidOperationException($"The index of {name} lacks puts after {PollsMax} seconds.");
     }
 
-    public void Dispose()
-    {
-        foreach (HttpConnection connection in _idle.SelectMany(static idle => idle))
-        {
-            connection.Dispose();
-        }
-    }
+    public void Dispose() => _nodes.Dispose();
 
     /// <summary>Counts the items or index entries that have the last put of their key.</summary>
     /// <param name="members">Further members of the Scan request, each after a comma.</param>

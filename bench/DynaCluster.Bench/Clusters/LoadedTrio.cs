@@ -44,12 +44,14 @@ internal sealed class LoadedTrio : IAsyncDisposable
     public int CountEndedLeaderships() => _servers.Nodes.Places.Sum(static place
         => File.ReadLines(place.Log).Count(static line => line.Contains("LeadershipEnded", StringComparison.Ordinal)));
 
+    public uint GroupOf(int key) => _servers.Watch.GroupOf(Dataset.Key(key));
+
     /// <summary>The numbers of the keys whose groups each node leads now, ascending by node.</summary>
     public async Task<int[][]> LedKeysAsync(int keys)
     {
         IReadOnlyDictionary<uint, int> leaders = await LeadersAsync();
         ILookup<int, int> led = Enumerable.Range(0, keys)
-            .ToLookup(key => leaders[_servers.Watch.GroupOf(Dataset.Key(key))]);
+            .ToLookup(key => leaders[GroupOf(key)]);
         return [.. Enumerable.Range(0, ServerTrio.Count).Select(node => led[node].ToArray())];
     }
 
