@@ -42,7 +42,10 @@ public sealed partial class RaftGroup
             Links = _node.Links,
             Time = _node.Time,
             Events = _node.Events,
-            Rules = new ElectionRules(Log, _state, _node.Fitness, _timing, _node.Time),
+            Rules = new ElectionRules(Log, _state, _node.Fitness, _timing, _node.Time)
+            {
+                Pace = _pace ??= new ElectionPace(Log, _node.Elections, _timing, _node.Time),
+            },
             Fitness = _node.Fitness,
             Heartbeats = _node.Heartbeats,
             Folder = EngineFolder,

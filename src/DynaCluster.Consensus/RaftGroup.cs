@@ -32,6 +32,7 @@ public sealed partial class RaftGroup : IReplicatedLog
     private volatile EngineRun? _engine;
     private FollowerLog? _follower;
     private GroupLog? _log;
+    private ElectionPace? _pace;
     private Task _running = Task.CompletedTask;
 
     /// <param name="founding">The initial membership, used only if the log does not exist yet.</param>

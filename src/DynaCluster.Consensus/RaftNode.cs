@@ -18,5 +18,7 @@ public sealed record RaftNode(NodeLog Log, PeerLinks Links, TimeProvider Time, S
 
     public ILogger Events { get; init; } = NullLogger.Instance;
 
+    public ElectionSlots Elections { get; } = new();
+
     internal HeartbeatClock Heartbeats { get; } = new(new ElectionTiming(Log.Timing).Heartbeat, Time);
 }

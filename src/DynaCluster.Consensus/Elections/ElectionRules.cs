@@ -31,6 +31,8 @@ public sealed class ElectionRules(
 
     public ElectionTiming Timing => timing;
 
+    public required ElectionPace Pace { get; init; }
+
     /// <summary>False if a leader's state is stalled. A transfer would wait for that state, so the engine is stopped
     /// instead, and the other voters elect a leader (hazard E12).</summary>
     public bool KeepsEngine => !log.IsStalled || IsAlone;
@@ -52,6 +54,7 @@ public sealed class ElectionRules(
         Note(ref _activeAt);
         Note(ref _leaderSeenAt);
         _leaderDisconnected = disconnected ?? _leaderDisconnected;
+        Pace.OnLeaderSeen();
     }
 
     /// <summary>The engine has heard no leader for an election timeout.</summary>
@@ -73,7 +76,7 @@ public sealed class ElectionRules(
         }
 
         bool mayBePaused = withoutLeader < timing.PauseMax && !_leaderDisconnected.IsCompleted;
-        return defers || mayBePaused ? Candidacy.Wait : Candidacy.AskForPreVotes;
+        return defers || mayBePaused || !Pace.MayBegin ? Candidacy.Wait : Candidacy.AskForPreVotes;
     }
 
     /// <summary>The engine is about to request votes in a term.</summary>
@@ -96,7 +99,11 @@ public sealed class ElectionRules(
     }
 
     /// <summary>A follower has accepted this leader's heartbeat.</summary>
-    public void OnHeartbeatAccepted() => Note(ref _leaderSeenAt);
+    public void OnHeartbeatAccepted()
+    {
+        Note(ref _leaderSeenAt);
+        Pace.OnLeaderSeen();
+    }
 
     /// <summary>Whether to take over from the leader. If so, the caller responds and calls <see cref="StandAsync"/>.
     /// </summary>
@@ -107,7 +114,8 @@ public sealed class ElectionRules(
     /// fault, and a new engine would wait too.</summary>
     /// <param name="syncWait">How long the log's current sync has waited.</param>
     public bool IsHealthyNonLeader(bool isEngineIntact, TimeSpan syncWait) => !IsAlone && (syncWait > timing.Answer
-        || (isEngineIntact && (!IsVoter || time.GetElapsedTime(Volatile.Read(ref _activeAt)) < timing.Patience)));
+        || (isEngineIntact && (!IsVoter || Pace.WasBusyWithin(timing.Patience)
+            || time.GetElapsedTime(Volatile.Read(ref _activeAt)) < timing.Patience)));
 
     /// <summary>Starts an election now, without a pre-vote.</summary>
     /// <param name="term">The leader's term. The request applies only to the next term, because the leader at the time

@@ -11,7 +11,7 @@ public sealed class ElectionTiming(ClusterTiming cluster, double scale = 1)
 
     private static readonly TimeSpan s_collectionMax = TimeSpan.FromMilliseconds(900);
 
-    /// <summary>The timeout for a request about a vote or a term, and the shortest election timeout.</summary>
+    /// <summary>The first timeout for a request about a vote or a term, and the shortest election timeout.</summary>
     public TimeSpan Answer { get; } = scale * cluster.Scale(TimeSpan.FromMilliseconds(300));
 
     /// <summary>
@@ -19,6 +19,9 @@ public sealed class ElectionTiming(ClusterTiming cluster, double scale = 1)
     /// <see cref="Answer"/> and this value, or after <see cref="PauseMax"/>.
     /// </summary>
     public TimeSpan Election => 2 * Answer;
+
+    /// <summary>The longest time for which a candidate waits for votes.</summary>
+    public TimeSpan VoteMax => 32 * Answer;
 
     /// <summary>
     /// After this long without a leader, a node that declines leadership stands for election anyway. By then, the other

@@ -23,6 +23,9 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
 
     /// <summary>The engine's own election timeout while it is shortened; otherwise 0.</summary>
     private int _normalElectionTimeout;
+
+    /// <summary>The same while it is extended.</summary>
+    private int _unextendedTimeout;
     private Task _memberSync = Task.CompletedTask;
     private long _wonTerm;
 
@@ -109,6 +112,11 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
     /// <summary>Handles a pre-vote request, which asks whether this replica would grant its vote.</summary>
     public async ValueTask<TermAnswer> HandlePreVoteAsync(ulong candidate, VoteRequest request)
     {
+        if (parts.Rules.Pace.AwaitsOutcome)
+        {
+            return new TermAnswer(false, parts.Log.Term, parts.Log.AppliedIndex);
+        }
+
         await EnsureMemberAsync(candidate);
         Result<PreVoteResult> result = await PreVoteAsync(
             ReplicaEndPoint.MemberId(candidate), request.Term, request.Last.Index, request.Last.Term, 0,
@@ -124,8 +132,8 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
     {
         lock (_gate)
         {
-            RestoreTimeout();
-            return VoteRoundFor(FrameKind.Vote, term, member, parts.Rules.OnCandidacy(term));
+            return FindRound(FrameKind.Vote, term, member)
+                ?? BeginRound(FrameKind.Vote, term, member, parts.Rules.OnCandidacy(term));
         }
     }
 
@@ -137,7 +145,7 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
     /// </summary>
     public async Task<bool> RequestPreVotesAsync(long term, ulong member, CancellationToken token)
     {
-        VoteRound round;
+        VoteRound? round;
         lock (_gate)
         {
             Candidacy candidacy = parts.Rules.OnElectionTimeout(term);
@@ -147,12 +155,13 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
             }
 
             RestoreTimeout();
-            if (candidacy == Candidacy.Wait)
+            round = FindRound(FrameKind.PreVote, term + 1, member);
+            if (round is null && candidacy == Candidacy.Wait)
             {
                 return false;
             }
 
-            round = VoteRoundFor(FrameKind.PreVote, term + 1, member, isRequested: false);
+            round ??= BeginRound(FrameKind.PreVote, term + 1, member, isRequested: false);
         }
 
         bool isWon = await round.Decision.WaitAsync(token);
@@ -216,8 +225,28 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
         }
     }
 
-    /// <summary>Also called when the engine has incremented its term and is about to request votes.</summary>
-    public void RestoreTimeout()
+    /// <summary>Makes the engine's candidacy, which is about to begin, outlast its round, so that late votes count.
+    /// </summary>
+    public void ExtendTimeout()
+    {
+        lock (_gate)
+        {
+            RestoreTimeout();
+            Volatile.Write(ref _unextendedTimeout, EngineFields.ElectionTimeout(this));
+            EngineFields.ElectionTimeout(this) += (int)parts.Rules.Pace.VotePatience.TotalMilliseconds;
+        }
+    }
+
+    /// <summary>The candidate has read its timeout, which must not also be that of the next follower.</summary>
+    public void EndExtension()
+    {
+        if (Interlocked.Exchange(ref _unextendedTimeout, 0) is var normal and not 0)
+        {
+            EngineFields.ElectionTimeout(this) = normal;
+        }
+    }
+
+    private void RestoreTimeout()
     {
         lock (_gate)
         {
@@ -231,13 +260,11 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
     private bool IsCausedByStop(Exception fault)
         => LifecycleToken.IsCancellationRequested && fault is OperationCanceledException or ObjectDisposedException;
 
-    private VoteRound VoteRoundFor(FrameKind kind, long term, ulong member, bool isRequested)
-    {
-        if (_rounds.Count > 0 && _rounds[^1].Serves(kind, term, member))
-        {
-            return _rounds[^1];
-        }
+    private VoteRound? FindRound(FrameKind kind, long term, ulong member)
+        => _rounds is [.., var last] && last.Serves(kind, term, member) ? last : null;
 
+    private VoteRound BeginRound(FrameKind kind, long term, ulong member, bool isRequested)
+    {
         _rounds.RemoveAll(c => c.Ended.IsCompleted);
         var request = new VoteRequest(term, parts.Log.Last, isRequested);
         var round = VoteRound.Begin(parts, kind, request, LifecycleToken);

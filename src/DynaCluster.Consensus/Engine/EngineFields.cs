@@ -12,7 +12,7 @@ internal static class EngineFields
 {
     /// <summary>
     /// The milliseconds without a heartbeat after which this replica stands for election. The engine reads the field
-    /// whenever it enters the follower state.
+    /// whenever it becomes a follower, and as the duration of its candidacy when it becomes a candidate.
     /// </summary>
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "electionTimeout")]
     public static extern ref int ElectionTimeout(RaftCluster<EngineMember> cluster);

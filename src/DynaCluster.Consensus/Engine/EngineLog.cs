@@ -32,11 +32,21 @@ internal sealed class EngineLog : WriteAheadLog, IPersistentState, IAuditTrail<I
     /// <summary>Called when the engine has incremented its term to stand for election.</summary>
     public required Action Standing { get; init; }
 
+    /// <summary>Called when the engine reads the last index, which is the first step of a candidate.</summary>
+    public required Action ReadingLastIndex { get; init; }
+
     long IPersistentState.Term => _log.Term;
 
     long IAuditTrail.LastCommittedEntryIndex => _log.CommitIndex;
 
-    long IAuditTrail.LastEntryIndex => _log.LastIndex;
+    long IAuditTrail.LastEntryIndex
+    {
+        get
+        {
+            ReadingLastIndex();
+            return _log.LastIndex;
+        }
+    }
 
     bool IAuditTrail.IsLogEntryLengthAlwaysPresented => true;
 

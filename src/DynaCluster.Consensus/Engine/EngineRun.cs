@@ -25,7 +25,8 @@ internal sealed class EngineRun : IAsyncDisposable
         _log = new EngineLog(parts.Log, parts.Folder)
         {
             Elected = BeginTerm,
-            Standing = () => _cluster?.RestoreTimeout(),
+            Standing = () => _cluster?.ExtendTimeout(),
+            ReadingLastIndex = () => _cluster?.EndExtension(),
         };
         _cluster = new EngineCluster(parts) { AuditTrail = _log };
     }

@@ -1,3 +1,4 @@
+using DynaCluster.Consensus.Elections;
 using DynaCluster.Consensus.Frames;
 using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Replication;
@@ -18,6 +19,7 @@ internal sealed class VoteRound
     private readonly FrameKind _kind;
     private readonly EngineParts _parts;
     private readonly VoteRequest _request;
+    private readonly ElectionRound _round;
     private long _higherTerm;
 
     private VoteRound(EngineParts parts, FrameKind kind, VoteRequest request)
@@ -26,6 +28,7 @@ internal sealed class VoteRound
         _kind = kind;
         _request = request;
         _count = new VoteCount(parts.Log.Members);
+        _round = parts.Rules.Pace.Begin(isPreVote: kind == FrameKind.PreVote);
     }
 
     /// <summary>Completes with true if a majority granted the request.</summary>
@@ -66,7 +69,7 @@ internal sealed class VoteRound
         try
         {
             using PeerReply reply = await _parts.Links.CallAsync(
-                _parts.RouteTo(voter), _kind, _request, _parts.Timing.Answer, token);
+                _parts.RouteTo(voter), _kind, _request, _round.Patience, token);
             if (reply.Outcome == CallOutcome.Answered && TermAnswer.Decode(reply.Body.Span) is { } answer)
             {
                 isGranted = answer.IsYes;
@@ -76,8 +79,10 @@ internal sealed class VoteRound
         catch (OperationCanceledException)
         {
         }
-
-        Note(voter, isGranted);
+        finally
+        {
+            Note(voter, isGranted);
+        }
     }
 
     private void RecordTerm(long term)
@@ -87,12 +92,18 @@ internal sealed class VoteRound
             if (term > _request.Term)
             {
                 Volatile.Write(ref _higherTerm, Math.Max(term, _higherTerm));
+                Decide(isWon: false);
             }
         }
+    }
 
-        if (HigherTerm > 0)
+    /// <summary>Requires the lock.</summary>
+    private void Decide(bool isWon)
+    {
+        if (!Decision.IsCompleted)
         {
-            _decision.TrySetResult(false);
+            _parts.Rules.Pace.End(_round, isWon);
+            _decision.SetResult(isWon);
         }
     }
 
@@ -103,7 +114,7 @@ internal sealed class VoteRound
             _count.Note(voter, isGranted);
             if (_count.IsWon || _count.IsLost)
             {
-                _decision.TrySetResult(_count.IsWon && HigherTerm == 0);
+                Decide(_count.IsWon);
             }
         }
     }

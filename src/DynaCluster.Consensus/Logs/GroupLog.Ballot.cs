@@ -4,9 +4,17 @@ using DynaCluster.Model.Flows;
 
 namespace DynaCluster.Consensus.Logs;
 
+/// <param name="Sync">How long the disk took to store the vote.</param>
+public sealed record StoredVote(long StoredAt, TimeSpan Sync);
+
 public sealed partial class GroupLog
 {
-    private Task _ballotChange = Task.CompletedTask;
+    private volatile Task _ballotChange = Task.CompletedTask;
+
+    public bool IsChangingBallot => !_ballotChange.IsCompleted;
+
+    /// <summary>Null if the replica has not voted since it was opened.</summary>
+    public StoredVote? LastVote { get; private set; }
 
     /// <summary>
     /// Increments the term and casts a vote in it, after waiting for any vote promise to expire. The new term becomes
@@ -66,7 +74,9 @@ public sealed partial class GroupLog
             await WaitForPromiseExpiryAsync(next.Term);
         }
 
+        long begun = Time.GetTimestamp();
         await _node.WriteAsync(this, (LogMetadataKey.Ballot, next.Encode())).OnContext();
+        LastVote = next.VotedFor == 0 ? LastVote : new(Time.GetTimestamp(), Time.GetElapsedTime(begun));
         FailPoints.Reach(FailPoint.BallotDurableBeforeReply);
         lock (_gate)
         {

@@ -26,6 +26,9 @@ internal sealed class DiskSpeed(ulong self, CatalogView view, TimeProvider time)
     /// <summary>Whether some group of this node has a majority of much faster disks.</summary>
     public bool IsSlow => _isSlow;
 
+    /// <summary>Whether this disk is slow, and the others are not much faster, so that no node can take over.</summary>
+    public bool AreAllSlow => _slowPolls >= Limits.FaultPollsMin && _fasterNodes.Count == 0;
+
     /// <summary>Whether a majority of these voters has much faster disks, and can do without this one.</summary>
     public bool MustStepDown(Membership members) => _fasterNodes is { Count: > 0 } faster
         && view.Current.NodesByReplica is var nodes

@@ -22,6 +22,8 @@ namespace DynaCluster.Node.Cluster;
 internal sealed class FitnessMonitor(MemberContext member, Func<CancellationToken, Task> handOverAsync)
     : BackgroundTask(member.Failed), ILeaderFitness
 {
+    private static readonly TimeSpan s_allSlowPause = TimeSpan.FromMinutes(5);
+
     private readonly ByteString _cluster = ClusterClient.NameOf(member.Cluster);
     private volatile ClockState _clock = ClockState.Right;
     private volatile (string Address, bool IsSilent)[] _peers = [];
@@ -30,6 +32,7 @@ internal sealed class FitnessMonitor(MemberContext member, Func<CancellationToke
     private volatile bool _hasRunAlone;
     private volatile int _postponedPolls;
     private long? _lastTransferAt;
+    private long? _allSlowAt;
 
     public ClockState Clock => _clock;
 
@@ -229,6 +232,12 @@ internal sealed class FitnessMonitor(MemberContext member, Func<CancellationToke
     {
         (bool wasSlow, SyncTime sync) = (Speed.IsSlow, Sync);
         Speed.Hear(sync, polls);
+        if (Speed.AreAllSlow && (_allSlowAt is not { } at || Time.GetElapsedTime(at) >= s_allSlowPause))
+        {
+            _allSlowAt = Time.GetTimestamp();
+            member.Events.AllDisksSlow(sync.Least.TotalSeconds);
+        }
+
         if (Speed.IsSlow && !wasSlow)
         {
             member.Events.DiskSlow(sync.Least.TotalSeconds);

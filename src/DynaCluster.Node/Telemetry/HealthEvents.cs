@@ -33,6 +33,11 @@ internal static partial class HealthEvents
             + "node gives up its leaderships. Check the disk, or replace the node")]
     public static partial void DiskSlow(this ILogger log, double seconds);
 
+    [LoggerMessage(EventName = "AllDisksSlow", Level = LogLevel.Warning,
+        Message = "A sync of this node's disk takes {Seconds:F1} s, and no other node's disk is much faster. Writes "
+            + "and elections are slow. Check whether the volumes have reached their limits of IOPS or throughput")]
+    public static partial void AllDisksSlow(this ILogger log, double seconds);
+
     [LoggerMessage(EventName = "DiskRecovered", Level = LogLevel.Information,
         Message = "This node's disk is no longer slower than its peers' disks, so the node may lead again")]
     public static partial void DiskRecovered(this ILogger log);

@@ -1,4 +1,5 @@
 using DynaCluster.Consensus;
+using DynaCluster.Consensus.Elections;
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Simulation.Networks;
@@ -36,6 +37,8 @@ public sealed class ReplicaLinks
 
     public SimulatedProcess Process { get; }
 
+    public ElectionSlots Elections { get; } = new();
+
     public ulong Run { get; init; }
 
     /// <summary>Whether the process accepts requests from another one's run.</summary>
@@ -55,14 +58,17 @@ public sealed class ReplicaLinks
     public void Send(ReplicaIdentity from, ulong to, RaftMessage message) => Send(from, to, call: 0, message);
 
     /// <returns>Null: no answer in time. The message may have arrived.</returns>
+    public Task<RaftMessage?> CallAsync(ReplicaIdentity from, ulong to, RaftMessage message, CancellationToken token)
+        => CallAsync(from, to, message, new RaftTiming(Timing).Answer, token);
+
     public async Task<RaftMessage?> CallAsync(
-        ReplicaIdentity from, ulong to, RaftMessage message, CancellationToken token)
+        ReplicaIdentity from, ulong to, RaftMessage message, TimeSpan timeout, CancellationToken token)
     {
         long call = ++_lastCall;
         TaskCompletionSource<RaftMessage?> answered = new(TaskCreationOptions.RunContinuationsAsynchronously);
         _calls.Add(call, answered);
         using ITimer patience = Process.Time.CreateTimer(
-            _ => answered.TrySetResult(null), null, new RaftTiming(Timing).Answer, Timeout.InfiniteTimeSpan);
+            _ => answered.TrySetResult(null), null, timeout, Timeout.InfiniteTimeSpan);
         Send(from, to, call, message);
         try
         {

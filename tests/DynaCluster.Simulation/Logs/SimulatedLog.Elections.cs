@@ -77,7 +77,7 @@ public sealed partial class SimulatedLog
         if (!IsAlone && !Rules.IsHealthyNonLeader(isEngineIntact: true, _node.CommitAge))
         {
             _campaign = null;
-            _rules = new ElectionRules(Log, _state, Fitness, Timing.Rules, _node.Time);
+            _rules = new ElectionRules(Log, _state, Fitness, Timing.Rules, _node.Time) { Pace = Rules.Pace };
         }
     }
 
@@ -94,7 +94,7 @@ public sealed partial class SimulatedLog
         }
 
         long term = isTrial ? Log.Term + 1 : await Log.IncrementTermAsync(_identity.Replica);
-        Campaign campaign = new(term, isTrial, new VoteCount(Log.Members));
+        Campaign campaign = new(term, Rules.Pace.Begin(isTrial), new VoteCount(Log.Members));
         _campaign = campaign;
         VoteAsked asked = new(term, Log.Last, isTrial, IsRequested: !isTrial && Rules.OnCandidacy(term));
         if (asked is { IsTrial: false, IsRequested: false })
@@ -110,36 +110,53 @@ public sealed partial class SimulatedLog
             }
         }
 
-        await CountVoteAsync(_identity.Replica, isGiven: true, campaign);
+        if (CountVote(_identity.Replica, isGiven: true, campaign))
+        {
+            await WinAsync(campaign);
+        }
     }
 
     private async Task AskVoteAsync(ulong voter, VoteAsked asked, Campaign campaign)
     {
-        if (await Network.CallAsync(_identity, voter, asked, CancellationToken.None) is VoteAnswered answer)
+        VoteAnswered? answer = await Network.CallAsync(
+            _identity, voter, asked, campaign.Round.Patience, CancellationToken.None) as VoteAnswered;
+        bool wins = CountVote(voter, answer?.IsGiven == true, campaign);
+        if (answer is not null)
         {
             _turns.Add(async () =>
             {
                 await NoteTermAsync(answer.Term);
-                await CountVoteAsync(voter, answer.IsGiven, campaign);
+                await (wins ? WinAsync(campaign) : Task.CompletedTask);
             });
         }
     }
 
-    private async Task CountVoteAsync(ulong voter, bool isGiven, Campaign campaign)
+    /// <returns>Whether this vote has completed the majority.</returns>
+    private bool CountVote(ulong voter, bool isGiven, Campaign campaign)
+    {
+        if (campaign.IsDecided)
+        {
+            return false;
+        }
+
+        campaign.Votes.Note(voter, isGiven);
+        if (campaign.IsDecided)
+        {
+            Rules.Pace.End(campaign.Round, campaign.Votes.IsWon);
+        }
+
+        return campaign.Votes.IsWon;
+    }
+
+    private async Task WinAsync(Campaign campaign)
     {
         if (_campaign != campaign || _closed)
         {
             return;
         }
 
-        campaign.Votes.Note(voter, isGiven);
-        if (!campaign.Votes.IsWon)
-        {
-            return;
-        }
-
         _campaign = null;
-        if (campaign.IsTrial)
+        if (campaign.Round.IsPreVote)
         {
             await CampaignAsync(isTrial: false);
         }
@@ -165,7 +182,9 @@ public sealed partial class SimulatedLog
                 await NoteTermAsync(asked.Term);
             }
 
-            isGiven = asked.IsTrial ? asked.Term > Log.Term && IsUpToDate(asked.Last) : await VoteAsync(from, asked);
+            isGiven = asked.IsTrial
+                ? asked.Term > Log.Term && IsUpToDate(asked.Last) && !Rules.Pace.AwaitsOutcome
+                : await VoteAsync(from, asked);
         }
 
         answer(new VoteAnswered(Log.Term, isGiven));
@@ -203,5 +222,8 @@ public sealed partial class SimulatedLog
     private bool IsUpToDate(LogPosition last)
         => last.Term > Log.Last.Term || (last.Term == Log.Last.Term && last.Index >= Log.Last.Index);
 
-    private sealed record Campaign(long Term, bool IsTrial, VoteCount Votes);
+    private sealed record Campaign(long Term, ElectionRound Round, VoteCount Votes)
+    {
+        public bool IsDecided => Votes.IsWon || Votes.IsLost;
+    }
 }

@@ -114,7 +114,10 @@ public sealed partial class SimulatedLog : IReplicatedLog, IElectionEngine
     {
         _log = await GroupLog.OpenAsync(
             _node, _identity, Founding ?? new Membership(_identity.Replica), _state);
-        _rules = new ElectionRules(_log, _state, Fitness, Timing.Rules, _node.Time);
+        _rules = new ElectionRules(_log, _state, Fitness, Timing.Rules, _node.Time)
+        {
+            Pace = new ElectionPace(_log, Links?.Elections ?? new(), Timing.Rules, _node.Time),
+        };
         _follower = new FollowerLog(_log, (_, term) => new ValueTask(NoteTermAsync(term)));
         Snapshots?.Register(Group, SnapshotOrigin.Of(_log, _state));
         if (Links is not null)
