@@ -27,6 +27,20 @@ public static partial class ProcessEnd
         Exit(ExitCode); // skips exit handlers: they would wait for threads that wait for this one
     }
 
+    /// <summary>Ends the process after a delay, unless it has exited by then. An ordinary exit waits for RocksDB's
+    /// threads, which may be what hangs.</summary>
+    public static void After(TimeSpan delay, int exitCode) => new Thread(() =>
+    {
+        Thread.Sleep(delay);
+        if (OperatingSystem.IsWindows())
+        {
+            Environment.Exit(exitCode);
+        }
+
+        Exit(exitCode);
+    })
+    { IsBackground = true, Name = "exit" }.UnsafeStart();
+
     /// <summary>
     /// Builds the message. If memory ran out, reports that instead, because any component can fail then and the one
     /// that did is not at fault.

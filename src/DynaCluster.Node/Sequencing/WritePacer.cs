@@ -57,8 +57,8 @@ internal sealed class WritePacer(PartitionState state, StateReads reads, TimePro
 
     public void Dispose() => _timer?.Dispose();
 
-    /// <summary>A measurement runs on the read pool, because it takes a lock that a compaction with a low priority may
-    /// hold. Until it has ended, the previous result applies.</summary>
+    /// <summary>A measurement runs on the read pool, because it takes a lock that a compaction may hold. Until it has
+    /// ended, the previous result applies.</summary>
     private async Task MeasureAsync()
     {
         try

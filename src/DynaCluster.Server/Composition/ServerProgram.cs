@@ -1,4 +1,5 @@
 using System.CommandLine;
+using DynaCluster.Consensus;
 using DynaCluster.Model.Files;
 using DynaCluster.Server.Folders;
 using DynaCluster.Server.Logging;
@@ -12,6 +13,10 @@ public static class ServerProgram
     /// <summary><see cref="ServerHost"/> has the signals: the library would end the process 2 s after the first one, in
     /// the midst of a stop, and swallow the second.</summary>
     private static readonly InvocationConfiguration s_withoutSignals = new() { ProcessTerminationTimeout = null };
+
+    /// <summary>After a stop that has timed out, the time for the remaining components and the log's last lines.
+    /// </summary>
+    private static readonly TimeSpan s_exitDelay = TimeSpan.FromMilliseconds(500);
 
     public static Task<int> RunAsync(string[] args)
     {
@@ -67,6 +72,11 @@ public static class ServerProgram
                     new(options, source, new(logging, level, recent, export?.HasMetrics == true));
                 if (await host.RunAsync() is { } exitCode)
                 {
+                    if (exitCode == ExitCodes.StopTimedOut)
+                    {
+                        ProcessEnd.After(s_exitDelay, exitCode);
+                    }
+
                     return exitCode;
                 }
             }

@@ -38,15 +38,25 @@ public sealed unsafe class BackgroundPace : IDisposable
     /// <summary>RocksDB's default: one in this many periods serves compactions before flushes.</summary>
     private const int Fairness = 10;
 
+    /// <summary>Env::IO_USER, which is served first.</summary>
+    private const int UserPriority = 3;
+
     /// <summary>GenericRateLimiter::SetBytesPerSecond, which the C API lacks. The last letter names its parameter's
     /// type, which is long long on macOS.</summary>
     private static readonly string s_setRateSymbol =
         "_ZN7rocksdb18GenericRateLimiter17SetBytesPerSecondE" + (OperatingSystem.IsMacOS() ? "x" : "l");
 
+    /// <summary>GenericRateLimiter::Request.</summary>
+    private static readonly string s_requestSymbol = "_ZN7rocksdb18GenericRateLimiter7RequestE"
+        + (OperatingSystem.IsMacOS() ? "x" : "l") + "NS_3Env10IOPriorityEPNS_10StatisticsE";
+
     private readonly Lock _gate = new();
     private readonly TimeProvider _time;
     private readonly delegate* unmanaged<nint, long, void> _setRate;
+    private readonly delegate* unmanaged<nint, long, int, nint, void> _request;
     private nint _limiter;
+    private int _nudges;
+    private bool _isDisposed;
     private long _writtenBytes;
     private (long At, long Bytes) _sample;
     private double _writeRate;
@@ -57,8 +67,10 @@ public sealed unsafe class BackgroundPace : IDisposable
     internal BackgroundPace(TimeProvider time)
     {
         (_time, _sample) = (time, (time.GetTimestamp(), 0));
-        if (NativeLibrary.TryGetExport(RocksLibrary.Load(), s_setRateSymbol, out nint setRate))
+        if (NativeLibrary.TryGetExport(RocksLibrary.Load(), s_setRateSymbol, out nint setRate)
+            && NativeLibrary.TryGetExport(RocksLibrary.Load(), s_requestSymbol, out nint request))
         {
+            _request = (delegate* unmanaged<nint, long, int, nint, void>)request;
             _setRate = (delegate* unmanaged<nint, long, void>)setRate;
             _limiter = RocksNative.rocksdb_ratelimiter_create(FastestBytesPerSecond, PeriodMicroseconds, Fairness);
         }
@@ -79,11 +91,34 @@ public sealed unsafe class BackgroundPace : IDisposable
     {
         lock (_gate)
         {
-            if (_limiter != 0)
+            _isDisposed = true;
+            DestroyIfUnused();
+        }
+    }
+
+    /// <summary>
+    /// The limiter's threads wait until a time of the wall clock, so a clock that is set back stops them all. Any
+    /// further request hands out the next period's bytes and wakes them. It may block until the next nudge.
+    /// </summary>
+    /// <returns>False if there is no limiter.</returns>
+    internal bool Nudge()
+    {
+        lock (_gate)
+        {
+            if (_limiter == 0)
             {
-                RocksNative.rocksdb_ratelimiter_destroy(_limiter);
-                _limiter = 0;
+                return false;
             }
+
+            _nudges++;
+        }
+
+        _request(*(nint*)_limiter, 1, UserPriority, 0);
+        lock (_gate)
+        {
+            _nudges--;
+            DestroyIfUnused();
+            return true;
         }
     }
 
@@ -126,6 +161,15 @@ public sealed unsafe class BackgroundPace : IDisposable
         {
             SampleWriteRate();
             Change(pacedFlushes: 0, waiters: 0);
+        }
+    }
+
+    private void DestroyIfUnused()
+    {
+        if (_isDisposed && _nudges == 0 && _limiter != 0)
+        {
+            RocksNative.rocksdb_ratelimiter_destroy(_limiter);
+            _limiter = 0;
         }
     }
 

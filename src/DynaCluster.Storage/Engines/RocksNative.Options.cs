@@ -169,15 +169,6 @@ internal static unsafe partial class RocksNative
     public static partial void rocksdb_block_based_options_set_prepopulate_block_cache(nint table, int value);
 
     [LibraryImport(Library)]
-    public static partial nint rocksdb_create_default_env();
-
-    [LibraryImport(Library)]
-    public static partial void rocksdb_env_destroy(nint environment);
-
-    [LibraryImport(Library)]
-    public static partial void rocksdb_env_lower_thread_pool_cpu_priority(nint environment);
-
-    [LibraryImport(Library)]
     public static partial nint rocksdb_cache_create_lru(nuint bytes);
 
     [LibraryImport(Library)]

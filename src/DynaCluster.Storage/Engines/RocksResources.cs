@@ -28,12 +28,6 @@ public sealed class RocksResources : IDisposable
         WriteBufferBytes = writeBufferBytes;
         Cache = RocksNative.rocksdb_cache_create_lru((nuint)cacheBytes);
         WriteBuffers = RocksNative.rocksdb_write_buffer_manager_create((nuint)(2 * writeBufferBytes), 0);
-
-        // Compactions of encrypted stores run managed code, so a starved one would hold up every garbage collection.
-        if (Keys.Master.Primary == 0 || Keys.IsThrowaway)
-        {
-            LowerCompactionPriority();
-        }
     }
 
     /// <summary>Decides whether new stores are encrypted, and unwraps the keys of existing ones.</summary>
@@ -73,8 +67,8 @@ public sealed class RocksResources : IDisposable
 
     internal nint WriteBuffers { get; }
 
-    /// <summary>Threads for flushes and compactions. Compactions have the lowest priority, so there may be more threads
-    /// than processors.</summary>
+    /// <summary>Threads for flushes and compactions. They are paced, so there may be more of them than processors. They
+    /// keep their priority, because a starved one would hold locks that flushes need.</summary>
     internal int BackgroundJobs { get; } = Math.Clamp(Environment.ProcessorCount, 4, 16);
 
     /// <summary>
@@ -115,15 +109,4 @@ public sealed class RocksResources : IDisposable
     /// <param name="bytes"><see cref="int.MaxValue"/> if there is no limit.</param>
     internal bool HasCacheRoomFor(int bytes)
         => bytes < int.MaxValue && CacheUsedBytes + bytes <= (CacheBytes - Volatile.Read(ref _lentBytes)) * 0.9;
-
-    /// <summary>
-    /// Lets requests preempt compactions immediately. If compactions fall behind, writes are slowed down. Flushes keep
-    /// their priority, because snapshots and the truncation of the log wait for them.
-    /// </summary>
-    private static void LowerCompactionPriority()
-    {
-        nint environment = RocksNative.rocksdb_create_default_env();
-        RocksNative.rocksdb_env_lower_thread_pool_cpu_priority(environment);
-        RocksNative.rocksdb_env_destroy(environment); // destroys only the handle, not the shared environment
-    }
 }

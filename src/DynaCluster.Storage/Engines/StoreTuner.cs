@@ -31,9 +31,14 @@ public sealed class StoreTuner(RocksResources resources, Func<long> activity, St
 
     internal async Task TuneAsync()
     {
+        if (_round % RoundsPerMeasurement == 0 || resources.Pace.IsLimited)
+        {
+            _ = parts.DiskReads.RunAsync(0, resources.Pace.Nudge); // it never fails, and may need the next one to end
+        }
+
         if (_round++ % RoundsPerMeasurement == 0)
         {
-            // This takes locks that a compaction with a low priority may hold.
+            // This takes locks that a compaction may hold.
             _debt = await parts.DiskReads.RunAsync(0, () =>
             {
                 CompactionDebt debt = resources.Stores.Measure();

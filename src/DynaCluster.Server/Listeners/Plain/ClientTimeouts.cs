@@ -5,7 +5,7 @@ namespace DynaCluster.Server.Listeners.Plain;
 
 /// <summary>
 /// Ends a connection's wait for its client when a deadline has passed. Like Kestrel's own timeouts, the deadline is
-/// checked once a second, so setting it starts no timer.
+/// checked once a second, so setting it starts no timer, and a pause of the server does not count.
 /// </summary>
 internal sealed class ClientTimeouts : IDisposable
 {
@@ -15,12 +15,17 @@ internal sealed class ClientTimeouts : IDisposable
 
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(5);
 
+    /// <summary>If two checks are further apart, the server was paused.</summary>
+    private static readonly TimeSpan s_checkPauseMax = TimeSpan.FromSeconds(1.5);
+
     private readonly TimeProvider _time;
     private readonly CancellationTokenSource _idle;
     private readonly CancellationTokenSource _request = new();
     private readonly Lock _gate = new();
     private long _idleDeadline = Never;
     private long _requestDeadline = Never;
+    private long _checkedAt = TimeProvider.System.GetTimestamp();
+    private long _paused;
     private bool _isDisposed;
 
     public ClientTimeouts(ConnectionContext connection, TimeProvider time)
@@ -36,6 +41,9 @@ internal sealed class ClientTimeouts : IDisposable
     /// connections, or has just found this one idle.</summary>
     public bool IsClosing => _idle.IsCancellationRequested;
 
+    /// <summary>A timestamp of a clock that stands still while the server is paused.</summary>
+    public long Now => _time.GetTimestamp() - Volatile.Read(ref _paused);
+
     /// <summary>The time in which a client must transfer so many bytes.</summary>
     public static TimeSpan AllowedFor(long bytes)
         => TimeSpan.FromSeconds(Math.Max(s_grace.TotalSeconds, bytes / BytesPerSecondMin));
@@ -43,11 +51,11 @@ internal sealed class ClientTimeouts : IDisposable
     /// <returns>The token of the wait for the next request, which <see cref="IsClosing"/> also cancels.</returns>
     public CancellationToken BeginIdle(TimeSpan allowed)
     {
-        Volatile.Write(ref _idleDeadline, After(_time.GetTimestamp(), allowed));
+        Volatile.Write(ref _idleDeadline, After(Now, allowed));
         return _idle.Token;
     }
 
-    /// <param name="begun">The timestamp from which the time counts.</param>
+    /// <param name="begun">The value of <see cref="Now"/> from which the time counts.</param>
     /// <returns>The token of a wait within a request. Once it is cancelled, it stays so.</returns>
     public CancellationToken Begin(long begun, TimeSpan allowed)
     {
@@ -76,7 +84,14 @@ internal sealed class ClientTimeouts : IDisposable
 
     private void Check()
     {
-        long now = _time.GetTimestamp();
+        // Kestrel checks in real time, whatever the clock of the timeouts is.
+        (long before, _checkedAt) = (_checkedAt, TimeProvider.System.GetTimestamp());
+        if (TimeProvider.System.GetElapsedTime(before, _checkedAt) is var gap && gap > s_checkPauseMax)
+        {
+            Volatile.Write(ref _paused, After(_paused, gap));
+        }
+
+        long now = Now;
         CancellationTokenSource? late = now > Volatile.Read(ref _idleDeadline) ? _idle
             : now > Volatile.Read(ref _requestDeadline) ? _request
             : null;

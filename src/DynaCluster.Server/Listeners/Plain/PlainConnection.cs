@@ -104,7 +104,7 @@ internal sealed class PlainConnection : PlainRequest, IDisposable
     public override async ValueTask ReadBodyAsync(Memory<byte> body)
     {
         body = body[TakeBody(body.Span)..];
-        for (long begun = body.IsEmpty ? 0 : Time.GetTimestamp(); !body.IsEmpty;)
+        for (long begun = body.IsEmpty ? 0 : _timeouts.Now; !body.IsEmpty;)
         {
             // A read that exactly fills its buffer must be followed by another, so a short rest uses the input.
             bool isDirect = body.Length >= _input.Length;
@@ -118,11 +118,11 @@ internal sealed class PlainConnection : PlainRequest, IDisposable
     {
         _bodyLeft -= Math.Min(_bodyLeft, Unread.Length);
         TimeSpan allowed = TimeSpan.MaxValue;
-        for (long begun = Time.GetTimestamp(); _bodyLeft > 0;)
+        for (long begun = _timeouts.Now; _bodyLeft > 0;)
         {
             if (allowed == TimeSpan.MaxValue && ContentLength - _bodyLeft > Limits.RequestBodyBytesMax)
             {
-                allowed = Time.GetElapsedTime(begun) + s_drainDuration;
+                allowed = Time.GetElapsedTime(begun, _timeouts.Now) + s_drainDuration;
             }
 
             _bodyLeft -= await ReceiveBodyAsync(_input, begun, allowed);
@@ -148,7 +148,7 @@ internal sealed class PlainConnection : PlainRequest, IDisposable
         first.CopyTo(output.AsMemory(headLength));
         CancellationToken token = response.Status == StatusCodes.Status408RequestTimeout
             ? _timeouts.BeginIdle(ClientTimeouts.AllowedFor(0)) // the request's token is cancelled
-            : _timeouts.Begin(Time.GetTimestamp(), AllowedFor(response.Body.Length, response.Body.Length));
+            : _timeouts.Begin(_timeouts.Now, AllowedFor(response.Body.Length, response.Body.Length));
         try
         {
             await _connection.Stream.WriteAsync(output.AsMemory(0, headLength + first.Length), token);
@@ -231,7 +231,7 @@ internal sealed class PlainConnection : PlainRequest, IDisposable
     private async Task<HeadState> CompleteHeadAsync()
     {
         HeadState state = HeadState.Incomplete;
-        CancellationToken token = _timeouts.Begin(Time.GetTimestamp(), HttpHost.HttpHeadersDuration);
+        CancellationToken token = _timeouts.Begin(_timeouts.Now, HttpHost.HttpHeadersDuration);
         try
         {
             while (state == HeadState.Incomplete)
