@@ -119,6 +119,20 @@ public sealed class ClusterPartitions(
     /// <summary>The node that last responded for a group or was named as its leader; 0 if none was tried yet.</summary>
     public ulong LeaderOf(uint group) => _leaders.GetValueOrDefault(group).Node;
 
+    /// <summary>Asks a group for the shards of no table, which only its leader lists.</summary>
+    public async Task<bool> HasLeaderAsync(uint group, CancellationToken token)
+    {
+        for (int i = 0; i < table().NodesOf(group).Length; i++) // each failure selects the next node
+        {
+            if ((await SendToLeaderAsync(new ShardsRequest { Group = group }, token)).Error is null)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     /// <summary>The channel to one node, this one included; null if no such node is known.</summary>
     public IPartitionChannel? To(ulong node) => Find(node, table());
 

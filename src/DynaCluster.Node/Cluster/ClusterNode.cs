@@ -74,6 +74,7 @@ public sealed class ClusterNode : INodeEnvironment, IAsyncDisposable
             Identity.Cluster, Identity.Node, settings.Time, logging.CreateLogger("DynaCluster.Routing"), settings.Tls)
         {
             Run = Runs.Run,
+            HasLeaderAsync = (group, token) => Member!.View.Partitions.HasLeaderAsync(group, token), // set below
         });
 
         // Replicas that have failed to stop may still use the log and the native cache.

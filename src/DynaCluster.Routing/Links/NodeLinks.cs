@@ -19,6 +19,9 @@ public sealed class NodeLinks(Guid cluster, ulong own, TimeProvider time, ILogge
     /// <summary>Identifies this process to the other nodes.</summary>
     public ulong Run { get; init; }
 
+    /// <inheritdoc cref="PartitionLink.HasLeaderAsync"/>
+    public required Func<uint, CancellationToken, Task<bool>> HasLeaderAsync { get; init; }
+
     /// <inheritdoc cref="PartitionLink.IsLost"/>
     public IEnumerable<ulong> Lost => _links.Where(static one => one.Value.Link.IsLost).Select(static one => one.Key);
 
@@ -73,7 +76,10 @@ public sealed class NodeLinks(Guid cluster, ulong own, TimeProvider time, ILogge
     private PartitionLink Open(string address)
     {
         GrpcNodes nodes = new(cluster, tls, Run);
-        PartitionLink link = new(address, nodes.ConnectAsync, new Random(unchecked((int)own)), time, log);
+        PartitionLink link = new(address, nodes.ConnectAsync, new Random(unchecked((int)own)), time, log)
+        {
+            HasLeaderAsync = HasLeaderAsync,
+        };
         link.Start();
         return link;
     }

@@ -14,7 +14,8 @@ namespace DynaCluster.Routing.Links;
 /// The link to one other node's groups: a single stream on which requests are batched and responses arrive in any
 /// order. One task connects, exchanges messages until the connection ends, and reconnects. An unsent request is "not
 /// applied"; a write that was sent and got no response has an unknown outcome. While the node is connected but
-/// unresponsive, nothing is sent, and only requests that are unsafe to retry keep waiting. Thread-safe.
+/// unresponsive, nothing is sent, and only requests that are unsafe to retry keep waiting, until their group has
+/// another leader. Thread-safe.
 /// </summary>
 public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
 {
@@ -50,6 +51,9 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
     /// <summary>Whether the connection has ended or could not be opened, and no new one is established yet.</summary>
     public bool IsLost => _isLost;
 
+    /// <summary>Finds out whether a group has a leader that responds.</summary>
+    public required Func<uint, CancellationToken, Task<bool>> HasLeaderAsync { get; init; }
+
     /// <summary>Connects, and keeps reconnecting until disposal.</summary>
     public void Start() => _running = RunAsync();
 
@@ -69,7 +73,7 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
         PartitionCall call = PartitionCall.Of(request);
         call.RelayTo = relayTo;
         call.TraceParent = Spans.Current?.Id ?? "";
-        PendingAnswer pending = new() { IsRepeatable = request.IsRepeatable };
+        PendingAnswer pending = new() { Request = request };
         if (!TryQueue(call, pending))
         {
             return request.Refused(new RequestError { Fate = RequestFate.NotApplied });
@@ -202,7 +206,7 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
     {
         try
         {
-            while (true)
+            for (Task asking = Task.CompletedTask; ;)
             {
                 await _time.PauseAsync(PartitionPulse, token);
                 if (TryBeginPing())
@@ -210,9 +214,16 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
                     queue.TryWrite(new PartitionCall { Ping = new LinkPing() });
                 }
 
-                foreach (PendingAnswer pending in FindAbandoned())
+                PendingAnswer[] stranded = FindStranded();
+                foreach (PendingAnswer pending in stranded.Where(static one => one.IsRepeatable))
                 {
                     pending.Fail();
+                }
+
+                if (stranded.Length > 0 && asking.IsCompleted)
+                {
+                    asking = Task.WhenAll(stranded.Where(static one => !one.IsRepeatable)
+                        .GroupBy(static one => one.Request.Group).Select(writes => EndIfDeposedAsync(writes, token)));
                 }
             }
         }
@@ -232,12 +243,36 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
         }
     }
 
-    /// <returns>The repeatable calls, which need not keep waiting, if the node is unresponsive.</returns>
-    private PendingAnswer[] FindAbandoned()
+    /// <summary>This link takes no request now, so a leader that responds is another node. Never faults.</summary>
+    private async Task EndIfDeposedAsync(IGrouping<uint, PendingAnswer> writes, CancellationToken token)
+    {
+        try
+        {
+            if (!await HasLeaderAsync(writes.Key, token))
+            {
+                return;
+            }
+
+            lock (_gate) // a write that ends as not applied must not be sent at the same moment
+            {
+                foreach (PendingAnswer write in writes.Intersect(FindStranded()))
+                {
+                    write.Fail();
+                }
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            // The connection has ended, and its calls with it.
+        }
+    }
+
+    /// <returns>The waiting calls if the node is unresponsive.</returns>
+    private PendingAnswer[] FindStranded()
     {
         lock (_gate)
         {
-            return IsSilent ? [.. _pending.Values.Where(static pending => pending.IsRepeatable)] : [];
+            return IsSilent ? [.. _pending.Values] : [];
         }
     }
 
@@ -318,7 +353,7 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
                 return true; // a ping
             }
 
-            if (!_pending.TryGetValue(correlation, out PendingAnswer? pending))
+            if (!_pending.TryGetValue(correlation, out PendingAnswer? pending) || pending.Task.IsCompleted)
             {
                 return false;
             }

@@ -14,8 +14,10 @@ internal sealed class PendingAnswer
     {
     }
 
+    public required IGroupRequest Request { get; init; }
+
     /// <summary>Whether the request is read-only or idempotent.</summary>
-    public required bool IsRepeatable { get; init; }
+    public bool IsRepeatable => Request.IsRepeatable;
 
     /// <summary>Once this is set, the other node may act on the request.</summary>
     public bool IsSent { get; set; }

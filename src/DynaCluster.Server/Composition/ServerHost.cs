@@ -58,7 +58,8 @@ public sealed class ServerHost(ServerOptions options, SettingsSource settings, P
     private readonly List<Func<Task>> _apiDrains = [];
 
     /// <summary>Null with --console off, which keeps all operator calls off the HTTP port.</summary>
-    private readonly SharedPort? _sharedPort = options.HasConsole ? new(options.HttpRequiresTls) : null;
+    private readonly SharedPort? _sharedPort =
+        options.HasConsole ? new(options.HttpRequiresTls) { IdleTimeout = options.IdleTimeout } : null;
     private Seed _seed = new();
     private ClusterNode? _node;
     private RegionReplicator? _replicator;
@@ -435,6 +436,7 @@ public sealed class ServerHost(ServerOptions options, SettingsSource settings, P
     /// <inheritdoc cref="HttpHost.StartAsync"/>
     private Task<string> StartApiAsync(WebApplication listener, IPEndPoint address, string portOption)
     {
+        HttpHost.SetIdleTimeout(listener, options.IdleTimeout);
         _release!.Watch(listener); // it precedes the listeners
         _apiDrains.Add(() => HttpHost.DrainAsync(listener));
         _components.OnStop(listener.DisposeAsync); // the HTTP port's connections may still use the gRPC services

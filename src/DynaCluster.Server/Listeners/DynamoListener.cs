@@ -30,7 +30,10 @@ public static class DynamoListener
         IReadOnlyList<IPNetwork> proxies = options.Security.Proxies;
 
         // Plain requests do not pass the middleware below, so a rule for "POST /" must also be in PlainService.
-        PlainService plain = new(endpoint, proxies, options.HttpRequiresTls, release.IsClosing);
+        PlainService plain = new(endpoint, proxies, options.HttpRequiresTls, release.IsClosing)
+        {
+            IdleTimeout = options.IdleTimeout,
+        };
         WebApplication app = HttpHost.BuildForRequests(addresses, logging, secrets.ForClients, shared, plain);
 
         // /readyz precedes all access checks: a probe has no credentials, and does not go through the proxies.

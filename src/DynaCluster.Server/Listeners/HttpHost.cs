@@ -123,6 +123,11 @@ public static class HttpHost
         return listener;
     }
 
+    /// <summary>Call this before the listener starts.</summary>
+    public static void SetIdleTimeout(WebApplication listener, TimeSpan timeout)
+        => listener.Services.GetRequiredService<IOptions<KestrelServerOptions>>().Value.Limits.KeepAliveTimeout =
+            timeout;
+
     /// <summary>Lets the requests in progress finish for a while.</summary>
     public static async Task StopAsync(WebApplication? listener)
     {
@@ -202,7 +207,6 @@ public static class HttpHost
             kestrel.Limits.MaxConcurrentConnections = connections.Most + HttpConnectionsClosingMax;
             kestrel.Limits.MaxRequestHeadersTotalSize = Limits.HttpHeadersBytesMax;
             kestrel.Limits.MaxRequestHeaderCount = HttpHeadersMax;
-            kestrel.Limits.KeepAliveTimeout = Limits.HttpIdleDuration;
             kestrel.Limits.RequestHeadersTimeout = HttpHeadersDuration;
             // The endpoint limits the body size itself, so that it can return DynamoDB's error.
             kestrel.Limits.MaxRequestBodySize = null;

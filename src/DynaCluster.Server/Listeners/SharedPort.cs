@@ -19,6 +19,9 @@ public sealed class SharedPort(bool requiresTls)
 
     public bool RequiresTls => requiresTls;
 
+    /// <summary>For how long a new connection may send nothing.</summary>
+    public TimeSpan IdleTimeout { get; init; } = Limits.HttpIdleDuration;
+
     /// <summary>The start of HTTP/2's connection preface (RFC 9113, 3.4). No HTTP/1.1 request begins with it.</summary>
     private static ReadOnlySpan<byte> Preface => "PRI *"u8;
 
@@ -48,10 +51,10 @@ public sealed class SharedPort(bool requiresTls)
         => connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default;
 
     /// <returns>Null if the connection has ended, or has stayed idle for too long.</returns>
-    private static async Task<bool?> IsHttp2Async(ConnectionContext connection)
+    private async Task<bool?> IsHttp2Async(ConnectionContext connection)
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(ClosingOf(connection));
-        timeout.CancelAfter(Limits.HttpIdleDuration);
+        timeout.CancelAfter(IdleTimeout);
         PipeReader input = connection.Transport.Input;
         try
         {

@@ -103,6 +103,7 @@ public static class ConfigPrinter
         writer.WriteBoolean(OptionTable.ProtectNewTables.Name, options.ProtectsNewTables);
         writer.WriteBoolean(OptionTable.IncrementalBackups.Name, options.HasIncrementalBackups);
         writer.WriteNumber(OptionTable.StopDelay.Name, Seconds(options.StopDelay));
+        writer.WriteNumber(OptionTable.IdleTimeout.Name, Seconds(options.IdleTimeout));
     }
 
     private static void WriteResources(Utf8JsonWriter writer, ServerOptions options)

@@ -223,6 +223,10 @@ public static class OptionTable
         new("incremental-backups", "", "Makes the daily backups of --protect-new-tables incremental, so that most of "
             + "them store only what has changed.");
 
+    public static readonly OptionDefinition IdleTimeout =
+        new("idle-timeout", "TIME", "How long a client's connection stays open without a request. It should exceed "
+            + "the idle timeout of a load balancer in front of the node: 10s to 24h. Default: 130s.");
+
     public static readonly OptionDefinition StopDelay =
         new("stop-delay", "TIME", "How long the node still serves requests after SIGTERM, while /readyz returns 503, "
             + "so that a load balancer can move its clients first: 0 to 5m. Default: 0.");
@@ -349,7 +353,7 @@ public static class OptionTable
     /// <summary>The settings by subject, as in --help and docs/reference/configuration.md.</summary>
     public static IReadOnlyList<OptionSection> Sections { get; } =
     [
-        new("General", [Config, LogLevel, SlowRequestTime, Patterns, StopDelay]),
+        new("General", [Config, LogLevel, SlowRequestTime, Patterns, StopDelay, IdleTimeout]),
         new("Storage", [Data, Groups, DiskReserve, Memory, RowCache]),
         new("Backups, exports and imports", [Archive, JournalInterval, Buckets, S3Endpoint, S3Region, S3Credentials]),
         new("Kinesis destinations", [KinesisEndpoint, KinesisRegion, KinesisCredentials, KinesisBacklog]),

@@ -1,3 +1,5 @@
+using DynaCluster.Model;
+
 namespace DynaCluster.Server.Options;
 
 public sealed partial class OptionsBinder
@@ -11,6 +13,8 @@ public sealed partial class OptionsBinder
             ProtectsNewTables = Flag(OptionTable.ProtectNewTables),
             HasIncrementalBackups = Flag(OptionTable.IncrementalBackups),
             StopDelay = Time(OptionTable.StopDelay, TimeSpan.Zero, TimeSpan.Zero, TimeSpan.FromMinutes(5)),
+            IdleTimeout = Time(
+                OptionTable.IdleTimeout, Limits.HttpIdleDuration, TimeSpan.FromSeconds(10), TimeSpan.FromHours(24)),
         };
         if (options is { BootstrapFile: not null } and ({ Bootstrap: true } or { Join.Count: 0 }))
         {

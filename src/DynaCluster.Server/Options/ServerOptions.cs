@@ -1,4 +1,5 @@
 using System.Net;
+using DynaCluster.Model;
 using DynaCluster.Node.Expiry;
 using DynaCluster.Placement.Plans;
 using DynaCluster.Protocol;
@@ -131,6 +132,9 @@ public sealed record ServerOptions
 
     /// <summary>For how long the server still serves requests after a signal.</summary>
     public TimeSpan StopDelay { get; init; }
+
+    /// <summary>For how long a client's connection stays open without a request.</summary>
+    public TimeSpan IdleTimeout { get; init; } = Limits.HttpIdleDuration;
 
     public required string Region { get; init; }
 

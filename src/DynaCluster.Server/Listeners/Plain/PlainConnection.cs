@@ -216,7 +216,7 @@ internal sealed class PlainConnection : PlainRequest, IDisposable
             MoveInput(InputBytes);
         }
 
-        return _connection.Stream.ReadAsync(_input, _timeouts.BeginIdle(Limits.HttpIdleDuration));
+        return _connection.Stream.ReadAsync(_input, _timeouts.BeginIdle(_service.IdleTimeout));
     }
 
     /// <returns>False if the client has ended its input.</returns>

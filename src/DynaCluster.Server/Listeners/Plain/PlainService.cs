@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Net;
 using System.Runtime.CompilerServices;
+using DynaCluster.Model;
 using DynaCluster.Router.Http;
 using DynaCluster.Server.Listeners.Loops;
 using DynaCluster.Telemetry.Metrics;
@@ -19,6 +20,9 @@ public sealed class PlainService(
 {
     /// <summary>The clock of the timeouts and of the Date header.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>For how long a connection stays open without a request, also after Kestrel has taken it over.</summary>
+    public TimeSpan IdleTimeout { get; init; } = Limits.HttpIdleDuration;
 
     internal IReadOnlyList<IPNetwork> Proxies => proxies;
 

@@ -13,11 +13,15 @@ public sealed class SilentNodeTests : IAsyncDisposable
     private readonly PartitionLink _link;
     private readonly SilentNode _node = new();
     private readonly FakeTimeProvider _time = new();
+    private volatile bool _hasOtherLeader;
 
     public SilentNodeTests()
     {
         _link = new PartitionLink(
-            "a:1", (_, _) => Task.FromResult(_node.Connection), new Random(1), _time, NullLogger.Instance);
+            "a:1", (_, _) => Task.FromResult(_node.Connection), new Random(1), _time, NullLogger.Instance)
+        {
+            HasLeaderAsync = (_, _) => Task.FromResult(_hasOtherLeader),
+        };
         _link.Start();
     }
 
@@ -31,7 +35,7 @@ public sealed class SilentNodeTests : IAsyncDisposable
     public async Task It_is_given_no_further_write()
     {
         _ = await FallSilentAsync();
-        WriteResponse next = await _link.AskAsync(new WriteRequest(), _late.Token);
+        WriteResponse next = await _link.AskAsync(new WriteRequest { Target = new() }, _late.Token);
         Assert.Equal(RequestFate.NotApplied, next.Error.Fate);
     }
 
@@ -40,6 +44,20 @@ public sealed class SilentNodeTests : IAsyncDisposable
     {
         Task<WriteResponse> writing = await FallSilentAsync();
         Assert.False(writing.IsCompleted);
+    }
+
+    [Fact]
+    public async Task That_write_has_an_unknown_outcome_as_soon_as_its_group_has_another_leader()
+    {
+        Task<WriteResponse> writing = await FallSilentAsync();
+        _hasOtherLeader = true;
+        while (!writing.IsCompleted)
+        {
+            _time.Advance(PartitionLink.PartitionPulse);
+            await Task.Delay(TimeSpan.FromMilliseconds(1), TimeProvider.System, _late.Token);
+        }
+
+        Assert.Equal(RequestFate.Unknown, (await writing).Error.Fate);
     }
 
     [Theory]
@@ -81,7 +99,7 @@ public sealed class SilentNodeTests : IAsyncDisposable
     [Fact]
     public async Task A_node_that_answers_pings_is_only_slow()
     {
-        Task<WriteResponse> writing = _link.AskAsync(new WriteRequest(), _late.Token).AsTask();
+        Task<WriteResponse> writing = _link.AskAsync(new WriteRequest { Target = new() }, _late.Token).AsTask();
         await _node.NextAsync(PartitionCall.CallOneofCase.Write, _late.Token);
         for (TimeSpan past = default; past < 2 * PartitionLink.PartitionSilenceMax;
             past += PartitionLink.PartitionPulse)
@@ -102,7 +120,7 @@ public sealed class SilentNodeTests : IAsyncDisposable
 
     private async Task<Task<WriteResponse>> FallSilentAsync()
     {
-        Task<WriteResponse> writing = _link.AskAsync(new WriteRequest(), _late.Token).AsTask();
+        Task<WriteResponse> writing = _link.AskAsync(new WriteRequest { Target = new() }, _late.Token).AsTask();
         await _node.NextAsync(PartitionCall.CallOneofCase.Write, _late.Token);
         await PassSilenceAsync();
         return writing;
