@@ -13,4 +13,14 @@ public static partial class Limits
     /// <summary>Requests, and responses between nodes, up to this size are not counted, because the limits on
     /// connections and calls bound their number.</summary>
     public const int UncountedBytesMax = 8 * 1024;
+
+    /// <summary>What such a request takes in a group or as a gRPC call. It may come from the reserve.</summary>
+    public const int SmallShareBytesMax = RequestMemoryFactor * UncountedBytesMax;
+
+    /// <summary>The members and list elements of a JSON request, without those in attribute values.</summary>
+    public const int RequestElementsMax = 200_000;
+
+    /// <summary>The parts of a batch or a transaction that are parsed. It is more than any operation accepts, so each
+    /// reports its own limit.</summary>
+    public const int RequestPartsMax = 128;
 }

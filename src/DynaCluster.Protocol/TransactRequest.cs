@@ -5,6 +5,9 @@ namespace DynaCluster.Protocol;
 /// </summary>
 public sealed partial class TransactRequest : IGroupRequest<TransactResponse>
 {
+    /// <summary>Whether it decides a transaction for which other groups hold locks.</summary>
+    public bool IsDecision => Step == TransactStep.Decide && !TryId.IsEmpty;
+
     PartitionCall.CallOneofCase IGroupRequest.Call => PartitionCall.CallOneofCase.Transact;
 
     string IGroupRequest.Name => "transact";

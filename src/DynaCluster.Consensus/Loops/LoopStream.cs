@@ -26,6 +26,9 @@ public sealed class LoopStream(Socket socket, Action disposed) : Stream
     /// <summary>Whether the last small request took long, or there has been none.</summary>
     public bool WasSlow { get; set; } = true;
 
+    /// <summary>Whether the other side has closed its output. Some of that may still be unread.</summary>
+    public bool HasInputEnded => _hasInputEnded;
+
     public override bool CanRead => true;
 
     public override bool CanWrite => true;

@@ -41,6 +41,18 @@ public static partial class ApiErrors
     public static ApiError LargeBodies { get; } = Unavailable(
         "The memory for large requests and responses is currently exhausted; nothing was changed. Retry shortly.");
 
+    public static ApiError RequestNeedsTooMuchMemory { get; } = Validation(
+        "The request has more values than this node has memory for. Divide it into smaller requests, or raise the "
+        + "server's --memory.");
+
+    public static ApiError TooManyElements { get; } = Validation(
+        $"The request has more than {Limits.RequestElementsMax} members and list elements outside its attribute "
+        + "values. Divide it into smaller requests.");
+
+    /// <summary>Only metrics and logs normally show it.</summary>
+    public static ApiError ClientLeft { get; } = new(
+        "RequestAbortedException", 400, "The client closed its connection, so the read was stopped. Send it again.");
+
     /// <summary>The service knows no such rule: there a page needs credentials.</summary>
     public static ApiError PageRefused { get; } = new(
         "AccessDeniedException", 403,

@@ -2,8 +2,8 @@ namespace DynaCluster.Model.Flows;
 
 /// <summary>
 /// Limits the total memory used by a process's in-flight requests, across all its endpoints. A request that does not
-/// fit is queued or rejected before it is evaluated. Small requests have a reserve, so they still fit when large
-/// requests have used up the budget. Thread-safe.
+/// fit is queued or rejected before it is evaluated. Admitted requests may exceed the budget by an eighth, so that new
+/// ones cannot keep them from finishing, and small requests by a quarter. Thread-safe.
 /// </summary>
 /// <param name="bytesMax">The budget for large requests. A request that needs more runs alone.</param>
 public sealed class MemoryBudget(long bytesMax, TimeProvider time)
@@ -13,8 +13,7 @@ public sealed class MemoryBudget(long bytesMax, TimeProvider time)
     private const int RequestMemoryShare = 3;
     private const long RequestMemoryBytesPerProcessor = 64 * 1024 * 1024;
 
-    /// <summary>Requests that use no more than this have priority, and an additional reserve: the request memory
-    /// divided by the share.</summary>
+    /// <summary>Requests that use no more than this have priority.</summary>
     private const int SmallRequestMemoryBytes = 256 * 1024;
     internal const int SmallRequestMemoryShare = 8;
 
@@ -29,14 +28,27 @@ public sealed class MemoryBudget(long bytesMax, TimeProvider time)
     private readonly LinkedList<Waiter> _line = new();
     private long _taken;
     private long _returns;
+    private MemoryBudget? _reserve;
 
     /// <summary>The bytes that requests have taken and not yet returned.</summary>
     public long Taken => Volatile.Read(ref _taken);
 
-    /// <summary>There is no room for small requests either.</summary>
-    public bool IsUsedUp => Taken >= bytesMax + SmallBytesMax;
+    public long BytesMax => bytesMax;
 
-    private long SmallBytesMax => bytesMax / SmallRequestMemoryShare;
+    /// <summary>There is no room for small requests either.</summary>
+    public bool IsUsedUp => Taken >= bytesMax + (2 * Margin);
+
+    /// <summary>Whether large requests are waiting or being rejected.</summary>
+    public bool IsContended => Taken >= bytesMax || _line.Count > 0;
+
+    /// <summary>The most that one request may take, which it can only while it runs alone.</summary>
+    public long RequestBytesMax { get; init; } = 2 * Limits.RequestMemoryBytesMin;
+
+    /// <summary>For what must continue when this budget is used up: the smallest requests, and decisions.</summary>
+    public MemoryBudget Reserve
+        => _reserve ?? LazyInitializer.EnsureInitialized(ref _reserve, () => new(2 * Margin, time));
+
+    private long Margin => bytesMax / SmallRequestMemoryShare;
 
     /// <param name="processBytes">What the process may use.</param>
     public static MemoryBudget OfProcess(long processBytes, TimeProvider time)
@@ -44,15 +56,20 @@ public sealed class MemoryBudget(long bytesMax, TimeProvider time)
         long bytes = Math.Min(
             processBytes / RequestMemoryShare,
             Environment.ProcessorCount * RequestMemoryBytesPerProcessor);
-        return new MemoryBudget(Math.Max(bytes, Limits.RequestMemoryBytesMin), time);
+        return new MemoryBudget(Math.Max(bytes, Limits.RequestMemoryBytesMin), time)
+        {
+            RequestBytesMax = Math.Max(processBytes / 8 * 3, Limits.RequestMemoryBytesMin / 2 * 3),
+        };
     }
 
     /// <summary>False: there is no room now, and nothing was taken.</summary>
-    public bool TryTake(long bytes)
+    /// <param name="held">What the same request has already.</param>
+    /// <param name="isAdmitted">Whether the request has begun, so that it may use the margin.</param>
+    public bool TryTake(long bytes, long held = 0, bool isAdmitted = false)
     {
         lock (_gate)
         {
-            bool fits = Fits(bytes);
+            bool fits = Fits(bytes, held, isAdmitted);
             _taken += fits ? bytes : 0;
             return fits;
         }
@@ -93,12 +110,13 @@ public sealed class MemoryBudget(long bytesMax, TimeProvider time)
         return WaitAsync(waiter);
     }
 
-    public void Return(long bytes)
+    /// <param name="isProgress">False for so little that it is no reason for the line to keep waiting.</param>
+    public void Return(long bytes, bool isProgress = true)
     {
         lock (_gate)
         {
             _taken -= bytes;
-            _returns++;
+            _returns += isProgress ? 1 : 0;
             ServeLine();
         }
     }
@@ -140,8 +158,11 @@ public sealed class MemoryBudget(long bytesMax, TimeProvider time)
     }
 
     // What small requests hold keeps no large one out.
-    private bool Fits(long bytes) => _taken <= SmallBytesMax
-        || _taken + bytes <= bytesMax + (bytes <= SmallRequestMemoryBytes ? SmallBytesMax : 0);
+    private bool Fits(long bytes, long held = 0, bool isAdmitted = false)
+    {
+        long margin = held + bytes <= SmallRequestMemoryBytes ? 2 * Margin : isAdmitted ? Margin : 0;
+        return _taken - held <= Margin || _taken + bytes <= bytesMax + margin;
+    }
 
     private sealed class Waiter(long bytes) : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)
     {

@@ -271,8 +271,13 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
         IGroupAnswer page = await ReadAsync(schema.Id, request, (state, range) => RangeRead.Read(state, schema, range));
         if (page is RangeResponse { Rest: not null } first)
         {
-            page = core.Reads.Large.IsFull(schema.Id)
-                ? new RangeResponse { Error = RequestErrors.Busy() }
+            using MemoryShare waiting = new(Memory, isAdmitted: true);
+            page = core.Reads.Large.IsFull(schema.Id) ? new RangeResponse { Error = RequestErrors.Busy() }
+                : !waiting.TryTake(first.Items.Length)
+                    ? new RangeResponse
+                    {
+                        Error = RequestErrors.Refused(ApiErrors.Throttled(new(ThrottleCause.Overload, schema.Id))),
+                    }
                 : await core.Reads.RunLargeAsync(schema.Id, () => RangeRead.Read(State, schema, request, first));
         }
 

@@ -96,8 +96,9 @@ internal sealed class PartitionExchange(PartitionsServiceParts parts, ILogger lo
 
         using Activity? span = Spans.StartForwarded(call.TraceParent);
         long reservedBytes = MessageMemory.Of(request);
+        using MemoryShare? memory = reservedBytes == 0 ? null : new(parts.Memory);
         bool isAdmitted = Interlocked.Increment(ref _activeCalls) <= Limits.PartitionCallsMax
-            && (reservedBytes == 0 || parts.Memory.TryTake(reservedBytes));
+            && memory?.TryTake(reservedBytes, mayUseReserve: request is TransactRequest { IsDecision: true }) != false;
         try
         {
             answer.Set(
@@ -120,10 +121,6 @@ internal sealed class PartitionExchange(PartitionsServiceParts parts, ILogger lo
         }
         finally
         {
-            if (isAdmitted && reservedBytes > 0)
-            {
-                parts.Memory.Return(reservedBytes);
-            }
 
             Interlocked.Decrement(ref _activeCalls);
             _serving.Exit();

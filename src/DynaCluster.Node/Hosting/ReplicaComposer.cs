@@ -137,6 +137,8 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
             Backlog = backlog,
             Deliveries = new IndexDeliveries(parts.Cluster.Unreachable, () => catalog.Current.Map),
             Disk = new DiskGuard(parts.Cluster.Disks, log, schemas),
+            Memory = parts.Memory,
+            CountGroups = () => Math.Max(1, catalog.Current.Map?.Count ?? 0),
             HasSafeguards = () => catalog.Current.HasSafeguards,
             Serving = schemasChanged.Pulse,
             SchemaEffects = s_schemaEffects,

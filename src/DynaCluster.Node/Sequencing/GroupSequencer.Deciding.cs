@@ -72,6 +72,7 @@ internal sealed partial class GroupSequencer
         }
 
         bool hasClosed = Close(epoch);
+        _lockMemory.Resize(2 * epoch.Locks.Bytes); // settling an item reads the one that it replaces
         Busy.EndStep(_parts.Time, startedAt);
         return hasClosed;
     }
@@ -155,6 +156,12 @@ internal sealed partial class GroupSequencer
 
     private bool TryEvaluate(LeaderEpoch epoch, GroupWrite write)
     {
+        if (write is { Memory: not null, EndsTransaction: false } && _parts.Memory.Reserve.IsUsedUp)
+        {
+            write.EndWithoutMemory(); // earlier writes have built far more than they had asked for
+            return false;
+        }
+
         TableSchema? schema = write.Table.Table == 0 ? null : _parts.Schemas.Find(write.Table.Table);
         _evaluation.Begin(epoch, write.Table, schema, _lastAppended + 1);
         Busy.Note(write);
@@ -162,6 +169,7 @@ internal sealed partial class GroupSequencer
         {
             Evaluate(epoch, write);
             _evaluation.CheckSize();
+            write.HoldEffects(_evaluation.StagedBytes);
             if (_evaluation.IsPostponed)
             {
                 Postpone(epoch, write);

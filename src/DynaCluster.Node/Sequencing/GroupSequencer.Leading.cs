@@ -143,6 +143,7 @@ internal sealed partial class GroupSequencer
     private void EndEpoch()
     {
         _serving = null;
+        _lockMemory.Clear();
         _controlEntries.Clear();
         _open?.Batch.Settle(WriteOutcome.NotApplied);
         _open = null;

@@ -1,5 +1,6 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
+using DynaCluster.Model.Flows;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Telemetry.Traces;
 
@@ -14,6 +15,7 @@ internal sealed partial class GroupSequencer
         where TResponse : class
     {
         write.Stages = Spans.Current is null ? null : new WriteStages();
+        write.Memory = write.IsCharged ? new MemoryShare(_parts.Memory, isAdmitted: true) : null;
         if (_parts.Reads.TryCached((this, write), static one => one.Item1.Prefetch(one.write), out _) is { } missed)
         {
             return SubmitFromDiskAsync(write, missed);
@@ -38,6 +40,7 @@ internal sealed partial class GroupSequencer
         GroupWrite<TResponse> write, IReadOnlyList<StoredKey> missed)
         where TResponse : class
     {
+        write.Memory?.Clear(); // the prefetch begins again
         if (_parts.Reads.IsFull(write.ReadTable))
         {
             write.EndBusy();
@@ -77,8 +80,18 @@ internal sealed partial class GroupSequencer
 
     private GroupWrite Prefetch(GroupWrite write)
     {
-        write.Prefetch(_parts.State, _parts.Schemas);
-        return write;
+        try
+        {
+            write.LacksMemory = false;
+            write.Prefetch(_parts.State, _parts.Schemas);
+            write.TryHold(write.PrefetchedBytes);
+            return write;
+        }
+        catch (Exception)
+        {
+            write.Memory?.Clear();
+            throw;
+        }
     }
 
     private void Enqueue(GroupWrite write)
@@ -91,7 +104,7 @@ internal sealed partial class GroupSequencer
             if (accepting)
             {
                 write.ArrivedAt = _parts.Time.GetTimestamp();
-                queued = _queues.TryAdd(write);
+                queued = !write.LacksMemory && _queues.TryAdd(write);
             }
         }
 
@@ -102,14 +115,17 @@ internal sealed partial class GroupSequencer
         else if (accepting)
         {
             _parts.Metrics.Throttled(_parts.Log.Group);
-            if (write.QueuedBytes > Limits.UncountedBytesMax)
+            if (write.LacksMemory)
+            {
+                write.EndWithoutMemory();
+            }
+            else if (write.QueuedBytes > Limits.UncountedBytesMax)
             {
                 write.EndBusy(); // a few large writes fill the queue, so a retry soon finds space
             }
             else
             {
-                write.Refuse(ApiErrors.Throttled(new Throttle(ThrottleCause.Overload, write.Table.Table)));
-                write.End(WriteOutcome.Applied);
+                write.EndThrottled();
             }
         }
         else

@@ -26,6 +26,7 @@ internal sealed partial class GroupSequencer : IAsyncDisposable
     private readonly AsyncSignal _signal = new();
     private readonly CancellationTokenSource _stop = new();
     private readonly WritePacer _pacer;
+    private readonly MemoryShare _lockMemory;
     private readonly long _deadlineTicks;
     private ITimer? _timer;
     private ITimer? _gathering;
@@ -41,6 +42,7 @@ internal sealed partial class GroupSequencer : IAsyncDisposable
     public GroupSequencer(SequencerParts parts)
     {
         _parts = parts;
+        _lockMemory = new MemoryShare(parts.Memory);
         _evaluation = new Evaluation(parts.State, parts.Clock, parts.Random)
         {
             Sizes = parts.Sizes,

@@ -46,6 +46,20 @@ internal abstract class GroupWrite
     /// <summary>How often its evaluation was abandoned because a read missed the cache.</summary>
     public int Misses { get; set; }
 
+    /// <summary>What the write holds of the node's budget until it ends; null if it is not charged.</summary>
+    public MemoryShare? Memory { get; set; }
+
+    /// <summary>Whether its last prefetch has found no memory.</summary>
+    public bool LacksMemory { get; set; }
+
+    /// <summary>Whether a client can make the node hold memory with it. Other writes are bounded by their senders.
+    /// </summary>
+    public virtual bool IsCharged => IsFromClient;
+
+    /// <summary>Whether it decides or settles a transaction whose locks are held, so that no queue is too full for it.
+    /// </summary>
+    public virtual bool EndsTransaction => false;
+
     /// <summary>Null if the write is not traced.</summary>
     public WriteStages? Stages { get; set; }
 
@@ -77,6 +91,33 @@ internal abstract class GroupWrite
     /// Whether the group owns the written items, regardless of the request's range epoch (hazard E42).
     /// </summary>
     public virtual bool IsOwnedBy(GroupMeta group) => true;
+
+    /// <summary>Charges the items that have been prefetched so far, and their new images and log entry. A large request
+    /// has already paid for items of its own size.</summary>
+    /// <returns>False if there is no memory, which also sets <see cref="LacksMemory"/>.</returns>
+    public bool TryHold(int prefetchedBytes)
+    {
+        if (Memory is not null && !LacksMemory)
+        {
+            int paid = Bytes > Limits.UncountedBytesMax ? Bytes : 0;
+            long items = Math.Max(0, prefetchedBytes - paid);
+            long bytes = (2L * (Bytes - paid)) + items + (2 * Math.Min(items, Limits.TransactionBytesMax));
+            LacksMemory = bytes > Memory.Bytes
+                && !Memory.TryTake(bytes - Memory.Bytes, EndsTransaction || bytes <= Limits.SmallShareBytesMax);
+        }
+
+        return !LacksMemory;
+    }
+
+    /// <summary>Charges effects that are larger than the request and its items let expect.</summary>
+    public void HoldEffects(int stagedBytes)
+    {
+        if (Memory is not null
+            && (2L * (stagedBytes - Bytes)) - Memory.Bytes is var more and > Limits.UncountedBytesMax)
+        {
+            Memory.Take(more, mayUseReserve: true);
+        }
+    }
 
     /// <summary>Reads the data that the evaluation will need. Runs outside the sequencer.</summary>
     public virtual void Prefetch(PartitionState state, GroupSchemas schemas)
@@ -112,6 +153,17 @@ internal abstract class GroupWrite
     /// <summary>Completes the write as not applied, because a queue is full at the moment.</summary>
     public abstract void EndBusy();
 
+    /// <summary>Completes the write as not applied, because the node has no memory for it. Its router retries.
+    /// </summary>
+    public virtual void EndWithoutMemory() => EndBusy();
+
+    /// <summary>Completes the write as throttled, so that it is its client that retries.</summary>
+    public void EndThrottled()
+    {
+        Refuse(ApiErrors.Throttled(new Throttle(ThrottleCause.Overload, Table.Table)));
+        End(WriteOutcome.Applied);
+    }
+
     /// <summary>Completes the write as not applied, because the group's schema is newer than the request's.</summary>
     public abstract void EndStale();
 
@@ -141,24 +193,30 @@ internal abstract class GroupWrite<TResponse> : GroupWrite
         switch (outcome)
         {
             case WriteOutcome.Applied:
-                _completion.TrySetResult(
+                Complete(
                     _response ?? throw new InvariantBrokenException("an applied write was evaluated"));
                 break;
             case WriteOutcome.NotApplied:
-                _completion.TrySetResult(Failure(RequestErrors.NotApplied()));
+                Complete(Failure(RequestErrors.NotApplied()));
                 break;
             default:
-                _completion.TrySetResult(Failure(RequestErrors.Unknown()));
+                Complete(Failure(RequestErrors.Unknown()));
                 break;
         }
     }
 
-    public override void EndBusy() => _completion.TrySetResult(Failure(RequestErrors.Busy()));
+    public override void EndBusy() => Complete(Failure(RequestErrors.Busy()));
 
-    public override void EndStale() => _completion.TrySetResult(Failure(RequestErrors.StaleSchema()));
+    public override void EndStale() => Complete(Failure(RequestErrors.StaleSchema()));
 
     public override void EndMisrouted(ulong epoch)
-        => _completion.TrySetResult(Failure(RequestErrors.StaleRange(epoch)));
+        => Complete(Failure(RequestErrors.StaleRange(epoch)));
+
+    private void Complete(TResponse response)
+    {
+        Memory?.Clear();
+        _completion.TrySetResult(response);
+    }
 
     protected void Decide(TResponse response) => _response = response;
 

@@ -14,7 +14,12 @@ namespace DynaCluster.Node.Sequencing;
 internal sealed class LeaderEpoch
 {
     /// <summary>Keys whose last change one sequencer remembers, to avoid reading them again.</summary>
-    private const int RecentChangesMax = 64 * 1024;
+    /// <summary>The recent changes of one group take between these sizes, and those of all a part of the node's
+    /// memory for requests.</summary>
+    private const long RecentBytesMin = 64 * 1024;
+    private const long RecentBytesMax = 8 * 1024 * 1024;
+    private const int RecentChangesShare = 4;
+    private const int BytesPerRecentKey = 128;
 
     private readonly Dictionary<uint, TableTotals> _totals = [];
     private readonly PartitionState _state;
@@ -30,7 +35,9 @@ internal sealed class LeaderEpoch
         _state = parts.State;
         Clock = new HybridClock(
             parts.Time, parts.Region, parts.ClockOffsetMax, meta.HighestStamp, meta.HighestCommittedAt);
-        RecentChanges = new RecentChanges(index, RecentChangesMax);
+        long recentBytes = Math.Clamp(
+            parts.Memory.BytesMax / RecentChangesShare / parts.CountGroups(), RecentBytesMin, RecentBytesMax);
+        RecentChanges = new RecentChanges(index, (int)(recentBytes / BytesPerRecentKey), recentBytes);
         Locks = new LockTable(parts.State, parts.Time) { Timing = parts.Timing };
         Ledger = new TransactionLedger(parts.State, index);
     }

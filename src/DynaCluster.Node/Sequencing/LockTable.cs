@@ -57,6 +57,9 @@ internal sealed class LockTable
 
     public ClusterTiming Timing { get; init; } = ClusterTiming.Local;
 
+    /// <summary>The size of the prepared records.</summary>
+    public long Bytes => _bytes;
+
     public ICollection<PreparedAttempt> Tries => _attempts.Values;
 
     /// <summary>The age of the oldest lock by the wall clock; zero if there is no lock.</summary>

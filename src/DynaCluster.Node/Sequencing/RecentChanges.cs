@@ -7,8 +7,6 @@ namespace DynaCluster.Node.Sequencing;
 /// </summary>
 internal sealed class RecentChanges
 {
-    /// <summary>The size of the last changes that one sequencer remembers.</summary>
-    private const long RecentChangesBytesMax = 8L * 1024 * 1024;
 
     private readonly long _generationBytesMax;
     private readonly int _generationMax;
@@ -23,7 +21,7 @@ internal sealed class RecentChanges
     /// key.</param>
     /// <param name="keysMax">How many keys are remembered.</param>
     /// <param name="bytesMax">How many bytes of keys are remembered.</param>
-    public RecentChanges(long floor, int keysMax, long bytesMax = RecentChangesBytesMax)
+    public RecentChanges(long floor, int keysMax, long bytesMax = long.MaxValue)
     {
         _floor = floor;
         _newestOfOld = floor;

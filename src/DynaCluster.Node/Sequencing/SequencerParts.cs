@@ -1,5 +1,6 @@
 using DynaCluster.Consensus;
 using DynaCluster.Model;
+using DynaCluster.Model.Flows;
 using DynaCluster.Model.Time;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Protocol;
@@ -33,6 +34,12 @@ internal sealed record SequencerParts
     public required IndexDeliveries Deliveries { get; init; }
 
     public required DiskGuard Disk { get; init; }
+
+    /// <summary>The node's memory for requests in progress.</summary>
+    public required MemoryBudget Memory { get; init; }
+
+    /// <summary>Returns the number of groups among which the node divides its memory.</summary>
+    public required Func<int> CountGroups { get; init; }
 
     /// <summary>Whether no node can run a version below <see cref="FeatureLevels.Safeguards"/> any more.</summary>
     public required Func<bool> HasSafeguards { get; init; }

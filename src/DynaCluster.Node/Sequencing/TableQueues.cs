@@ -41,7 +41,7 @@ internal sealed class TableQueues
         bool full = queue.Writes.Count >= SequencerQueueOperationsMax
             || queue.Bytes + bytes > SequencerQueueBytesMax / divisor
             || Bytes + bytes > SequencerQueuesBytesMax / divisor;
-        if (full)
+        if (full && !write.EndsTransaction)
         {
             return false;
         }

@@ -18,6 +18,8 @@ internal sealed class OutcomeWrite(OutcomeRequest request) : GroupWrite<OutcomeR
 
     public override bool RespondsEarly => request.HasRegisters;
 
+    public override bool EndsTransaction => true;
+
     public override void Evaluate(Evaluation evaluation)
     {
         if (request.HasRegisters)

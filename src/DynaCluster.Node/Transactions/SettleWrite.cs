@@ -31,6 +31,8 @@ internal sealed class SettleWrite(SettleRequest request, TableVersion[] tables) 
 
     public override bool RespondsEarly => true;
 
+    public override bool EndsTransaction => true;
+
     /// <returns>A response without an error only when no item of the transaction is left in this group.</returns>
     public static async Task<SettleResponse> SubmitAsync(GroupCore core, SettleRequest request)
     {

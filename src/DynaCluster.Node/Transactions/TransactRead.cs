@@ -31,6 +31,8 @@ internal sealed class TransactRead(TransactReadRequest request) : GroupWrite<Tra
 
     public override bool RespondsEarly => true;
 
+    public override bool IsCharged => true;
+
     /// <summary>Ensures that the reported log position precedes all writes that this read does not see.</summary>
     public override bool BeginsEntry => true;
 
@@ -50,10 +52,17 @@ internal sealed class TransactRead(TransactReadRequest request) : GroupWrite<Tra
             PooledValue? found = bytes > Limits.TransactionBytesMax ? null : state.Rows.Read(item.Key.Span);
             _prefetched.Add(bytes > Limits.TransactionBytesMax ? default : new Prefetched(tag, found));
             bytes += found?.Memory.Length ?? 0;
+            if (bytes > Limits.KeptBufferBytesMax && !TryHold(bytes))
+            {
+                break;
+            }
         }
 
         _prefetchedBytes = bytes;
     }
+
+    /// <summary>Its router would retry while it holds the items of other groups.</summary>
+    public override void EndWithoutMemory() => EndThrottled();
 
     public override void Evaluate(Evaluation evaluation)
     {

@@ -52,6 +52,8 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
 
     public override bool IsFromClient => true;
 
+    public override bool EndsTransaction => _request.IsDecision;
+
     public override bool IsOwnedBy(GroupMeta group) => _actions.All(action => action.IsOwnedBy(group));
 
     /// <summary>Submits the schemas of the other tables if the group lacks them, then submits the write.</summary>
@@ -79,8 +81,15 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
             ReadPool.NoteResultSize(_prefetchedBytes);
             action.Prefetch(state, schemas);
             _prefetchedBytes += action.PrefetchedBytes;
+            if (_prefetchedBytes > Limits.KeptBufferBytesMax && !TryHold(_prefetchedBytes))
+            {
+                return;
+            }
         }
     }
+
+    /// <summary>Its router would retry while other groups keep their locks.</summary>
+    public override void EndWithoutMemory() => EndThrottled();
 
     public override void Prepare()
     {
@@ -122,15 +131,10 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
             evaluation.CommitTime = time;
         }
 
-        foreach (ItemWrite action in _actions)
+        if (!TryEvaluateActions(evaluation))
         {
-            evaluation.SwitchTable(action.Table, SchemaOf(action.Table.Table));
-            action.Evaluate(evaluation);
-            if (evaluation.IsPostponed)
-            {
-                evaluation.Discard();
-                return;
-            }
+            evaluation.Discard();
+            return;
         }
 
         TransactResponse response = new() { Verdict = TransactVerdict.Done, Time = time };
@@ -140,12 +144,6 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
         {
             evaluation.Discard();
             response = Rejection(response);
-        }
-        else if (evaluation.StagedBytes - evaluation.JournalBytes > evaluation.Sizes.TransactionBytes)
-        {
-            evaluation.Discard();
-            Refuse(ApiErrors.TransactionEffectsTooLarge);
-            return;
         }
         else if (!TryStageStep(evaluation, response))
         {
@@ -165,6 +163,37 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
     }
 
     protected override TransactResponse Failure(RequestError error) => new() { Error = error };
+
+    /// <summary>Stops as soon as the effects or the returned items are too large, before it builds more.</summary>
+    /// <returns>False if the write is postponed or rejected.</returns>
+    private bool TryEvaluateActions(Evaluation evaluation)
+    {
+        long returned = 0;
+        foreach (ItemWrite action in _actions)
+        {
+            evaluation.SwitchTable(action.Table, SchemaOf(action.Table.Table));
+            action.Evaluate(evaluation);
+            if (evaluation.IsPostponed)
+            {
+                return false;
+            }
+
+            returned += action.Decision?.Error?.Item.Length ?? 0;
+            if (evaluation.StagedBytes - evaluation.JournalBytes > evaluation.Sizes.TransactionBytes)
+            {
+                Refuse(ApiErrors.TransactionEffectsTooLarge);
+                return false;
+            }
+
+            if (returned > Limits.TransactionBytesMax)
+            {
+                Refuse(ApiErrors.TransactionReadsTooMuch);
+                return false;
+            }
+        }
+
+        return true;
+    }
 
     /// <summary>An index group that is down, or a full disk, is no reason for a cancellation, because a retry can
     /// succeed.</summary>

@@ -59,39 +59,11 @@ internal sealed class BatchGetItemOperation(ItemContext context)
             needed += (long)table.Keys.Length * _sizes.Of(table.Schema.Id);
         }
 
-        if (needed <= Limits.KeptBufferBytesMax)
-        {
-            return await ReadAsync(call, write, target, access, token);
-        }
-
-        // As JSON they are a little longer; where they are much longer, the answer asks for more.
-        int answer = (int)Math.Min(needed, BatchGetBytesMax) / 8 * 9;
-        needed += answer;
-        if (!await Context.Router.Memory.TakeInTurnAsync(needed))
+        if (!await access.TryReserveAsync(needed, Math.Min(needed, BatchGetBytesMax), target))
         {
             return ApiErrors.LargeBodies;
         }
 
-        if (target is ResponseWriter response)
-        {
-            response.Give(answer);
-            needed -= answer;
-        }
-
-        try
-        {
-            return await ReadAsync(call, write, target, access, token);
-        }
-        finally
-        {
-            Context.Router.Memory.Return(needed);
-        }
-    }
-
-    private async ValueTask<ApiError?> ReadAsync<TTarget>(
-        BatchGetCall call, AnswerWriter<TTarget, BatchGetDone> write, TTarget target, RequestAccess access,
-        CancellationToken token)
-    {
         var reads = new Task<Outcome<GetResponse>>[call.KeyCount];
         int next = 0;
         foreach (BatchGetTable table in call.Tables)
@@ -101,7 +73,7 @@ internal sealed class BatchGetItemOperation(ItemContext context)
                 ItemKey key = table.Keys[i];
                 reads[next++] = table.Throttled[i] is { } throttled
                     ? Task.FromResult<Outcome<GetResponse>>(throttled)
-                    : Context.Items.GetAsync(key.Hash, table.Requests[i], token).AsTask();
+                    : ReadAsync(key.Hash, table.Requests[i], access, token);
             }
         }
 
@@ -125,6 +97,21 @@ internal sealed class BatchGetItemOperation(ItemContext context)
         }
 
         return null;
+    }
+
+    /// <summary>An item that is larger than expected, and finds no memory, stays unprocessed.</summary>
+    private async Task<Outcome<GetResponse>> ReadAsync(
+        ulong hash, GetRequest request, RequestAccess access, CancellationToken token)
+    {
+        Outcome<GetResponse> outcome = await Context.Items.GetAsync(hash, request, token);
+        if (outcome.Error is not null || access.TryHold(outcome.Value.Item.Span))
+        {
+            return outcome;
+        }
+
+        _sizes.Note(request.Target.Table, outcome.Value.Item.Length);
+        outcome.Value.Dispose();
+        return ApiErrors.LargeBodies;
     }
 
     /// <summary>Also gives the items' memory back: they are in the answer.</summary>

@@ -19,6 +19,9 @@ public sealed record DaxConnection(IDuplexPipe Transport, HttpContext Peer)
     /// <summary>Whether it has TLS or comes from this machine.</summary>
     public bool IsConfidential { get; init; }
 
+    /// <summary>Cancelled when the client has closed the connection.</summary>
+    public CancellationToken Left { get; init; }
+
     /// <summary>If set, the response to every request.</summary>
     public ApiError? Refusal { get; init; }
 }
@@ -114,7 +117,8 @@ public sealed class DaxEndpoint(RouterContext context, OperationTable operations
         {
             try
             {
-                for (CancellationToken late = default; ; read = await input.ReadAsync(late))
+                CancellationToken late = default;
+                for (; ; read = await exchange.AwaitClientAsync(input.ReadAsync(late)))
                 {
                     ReadOnlySequence<byte> rest = read.Buffer;
                     bool isComplete = framer.TryRead(ref rest, exchange.Body);
@@ -152,6 +156,7 @@ public sealed class DaxEndpoint(RouterContext context, OperationTable operations
     /// <summary>The transport copies what it is given, so a long response is passed in pieces.</summary>
     private static async ValueTask<bool> SendAsync(PipeWriter output, Exchange exchange)
     {
+        exchange.EndWork();
         ReadOnlyMemory<byte> rest = exchange.Response.Written;
         CancellationToken late = rest.Length > Limits.UncountedBytesMax
             ? exchange.Begin(Limits.HttpBodyDuration)
@@ -159,7 +164,7 @@ public sealed class DaxEndpoint(RouterContext context, OperationTable operations
         for (int length; !rest.IsEmpty; rest = rest[length..])
         {
             length = Math.Min(rest.Length, Limits.KeptBufferBytesMax);
-            if ((await output.WriteAsync(rest[..length], late)).IsCompleted)
+            if ((await exchange.AwaitClientAsync(output.WriteAsync(rest[..length], late))).IsCompleted)
             {
                 return false;
             }
@@ -197,12 +202,19 @@ public sealed class DaxEndpoint(RouterContext context, OperationTable operations
         }
 
         exchange.Response.MustAnswer = false;
-        ApiError? error = access.Error ?? framer.Dropped
-            ?? await _pipeline.RunAsync(call, access.Value, exchange.Begin(context.Options.RequestDeadline));
+        ApiError? error = access.Error ?? framer.Dropped ?? await RunAsync(call, access.Value, exchange, connection);
         if (error is not null)
         {
             WriteError(connection, exchange, error, call.Request);
         }
+    }
+
+    private ValueTask<ApiError?> RunAsync(DaxCall call, RequestAccess access, Exchange exchange, DaxConnection from)
+    {
+        access.Memory = exchange.Memory;
+        ValueTask<ApiError?> running =
+            _pipeline.RunAsync(call, access, exchange.Begin(context.Options.RequestDeadline));
+        return running.IsCompleted ? running : access.EndIfLeftAsync(running, exchange.Deadline, from.Left);
     }
 
     private ConnectionSignature ReadSignature(ReadOnlyMemory<byte> arguments, DaxConnection connection)

@@ -39,8 +39,7 @@ internal sealed class DaxPart(ReadOnlyMemory<byte> table)
 /// <summary>The arguments of an item operation, in which keys, values and expressions are still encoded.</summary>
 internal sealed class DaxRequest
 {
-    /// <summary>More than any operation accepts, so the operations report their own limits below it.</summary>
-    private const int PartsMax = 128;
+    private const int PartsMax = Model.Limits.RequestPartsMax;
 
     private static readonly byte[][] s_capacity = Words("NONE TOTAL INDEXES");
     private static readonly byte[][] s_metrics = Words("NONE SIZE");

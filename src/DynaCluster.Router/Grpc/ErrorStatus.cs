@@ -51,8 +51,9 @@ public static class ErrorStatus
 
         if (error.Reasons is { } reasons)
         {
-            CancellationReasons message = new() { Reasons = { reasons.Select(MessageOf) } };
-            trailers.Add(ReasonsTrailer, message.ToByteArray());
+            // Concatenated messages are one message, and so only one item at a time exists as objects.
+            trailers.Add(ReasonsTrailer, [.. reasons.SelectMany(
+                static reason => new CancellationReasons { Reasons = { MessageOf(reason) } }.ToByteArray())]);
         }
 
         return new RpcException(new Status(CodeOf(error), error.Message), trailers);

@@ -47,11 +47,8 @@ public sealed partial class ItemsService
         {
             Outcome<RecordsPage> done = await _operations.Served<GetRecordsOperation>()
                 .RunAsync(StreamMessages.Read(request), access, token);
-            if (done.Error is null)
-            {
-                StreamMessages.Write(answer, done.Value, _context.Options.Region);
-            }
-
-            return done.Error;
+            return done.Error ?? (StreamMessages.TryWrite(answer, done.Value, _context.Options.Region, access)
+                ? null
+                : ApiErrors.LargeBodies);
         });
 }

@@ -1,4 +1,5 @@
 using DynaCluster.Model.Errors;
+using DynaCluster.Model.Flows;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol.Api;
 using DynaCluster.Protocol.Shapes;
@@ -44,7 +45,6 @@ public sealed partial class ItemsService : Protocol.Api.Items.ItemsBase
         _context = context;
         _operations = operations;
         _pipeline = new RequestPipeline(context);
-        LargeCalls = new LargeCalls(context.Memory);
         _deadlines = new RequestDeadlines(context.Time, context.Options.RequestDeadline);
         _get = operations.Served<GetItemOperation>();
         _put = operations.Served<PutItemOperation>();
@@ -57,9 +57,6 @@ public sealed partial class ItemsService : Protocol.Api.Items.ItemsBase
 
     /// <summary>The gatekeeper that admits every call first; null if nobody is asked who they are.</summary>
     public Gatekeeper? Gate { get; init; }
-
-    /// <summary>To be called around each call.</summary>
-    public LargeCalls LargeCalls { get; }
 
     public override Task<GetItemResponse> GetItem(GetItemRequest request, ServerCallContext context)
         => AnswerAsync<GetItemResponse>(
@@ -90,8 +87,7 @@ public sealed partial class ItemsService : Protocol.Api.Items.ItemsBase
             nameof(BatchGetItem),
             context,
             (answer, access, token) => _operations.Served<BatchGetItemOperation>()
-                .ExecuteAsync(BatchGrpcCodecs.Get, request, (request, answer), access, token),
-            mayBeLarge: true);
+                .ExecuteAsync(BatchGrpcCodecs.Get, request, (request, answer), access, token));
 
     public override Task<BatchWriteItemResponse> BatchWriteItem(
         BatchWriteItemRequest request, ServerCallContext context)
@@ -107,8 +103,7 @@ public sealed partial class ItemsService : Protocol.Api.Items.ItemsBase
             nameof(TransactGetItems),
             context,
             (answer, access, token) => _operations.Served<TransactGetItemsOperation>()
-                .ExecuteAsync(TransactionGrpcCodecs.Get, request, answer, access, token),
-            mayBeLarge: true);
+                .ExecuteAsync(TransactionGrpcCodecs.Get, request, answer, access, token));
 
     public override Task<TransactWriteItemsResponse> TransactWriteItems(
         TransactWriteItemsRequest request, ServerCallContext context)
@@ -124,29 +119,25 @@ public sealed partial class ItemsService : Protocol.Api.Items.ItemsBase
             nameof(ExecuteStatement),
             context,
             (answer, access, token) => _operations.Served<ExecuteStatementOperation>()
-                .ExecuteAsync(request, answer, access, token),
-            mayBeLarge: ExecuteStatementOperation.IsSelect(request.Statement));
+                .ExecuteAsync(request, answer, access, token));
 
     public override Task<QueryResponse> Query(QueryRequest request, ServerCallContext context)
         => AnswerAsync<QueryResponse>(
             nameof(Query),
             context,
-            (answer, access, token) => _query.ExecuteAsync(ReadGrpcCodecs.Query, request, answer, access, token),
-            mayBeLarge: true);
+            (answer, access, token) => _query.ExecuteAsync(ReadGrpcCodecs.Query, request, answer, access, token));
 
     public override Task<ScanResponse> Scan(ScanRequest request, ServerCallContext context)
         => AnswerAsync<ScanResponse>(
             nameof(Scan),
             context,
-            (answer, access, token) => _scan.ExecuteAsync(ReadGrpcCodecs.Scan, request, answer, access, token),
-            mayBeLarge: true);
+            (answer, access, token) => _scan.ExecuteAsync(ReadGrpcCodecs.Scan, request, answer, access, token));
 
     public override Task<SearchVectorsResponse> SearchVectors(SearchVectorsRequest request, ServerCallContext context)
         => AnswerAsync<SearchVectorsResponse>(
             nameof(SearchVectors),
             context,
-            (answer, access, token) => _search.ExecuteAsync(SearchGrpcCodec.Codec, request, answer, access, token),
-            mayBeLarge: true);
+            (answer, access, token) => _search.ExecuteAsync(SearchGrpcCodec.Codec, request, answer, access, token));
 
     public override async Task<CreateTableResponse> CreateTable(CreateTableRequest request, ServerCallContext context)
     {
@@ -261,16 +252,12 @@ public sealed partial class ItemsService : Protocol.Api.Items.ItemsBase
         return await RunAsync(message, call) is { } error ? throw ErrorStatus.Of(error) : message.Answer!; // done
     }
 
-    /// <param name="mayBeLarge">The request changes nothing, and is rejected if its response does not fit in memory.
-    /// </param>
     private async Task<TAnswer> AnswerAsync<TAnswer>(
         string operation, ServerCallContext call,
-        Func<TAnswer, RequestAccess, CancellationToken, ValueTask<ApiError?>> execute, bool mayBeLarge = false)
+        Func<TAnswer, RequestAccess, CancellationToken, ValueTask<ApiError?>> execute)
         where TAnswer : IMessage, new()
     {
-        ItemsCall<TAnswer> items = new(operation, mayBeLarge
-            ? async (answer, access, token) => await execute(answer, access, token) ?? LargeCalls.Hold(answer, call)
-            : execute);
+        ItemsCall<TAnswer> items = new(operation, execute);
         return await RunAsync(items, call) is { } error ? throw ErrorStatus.Of(error) : items.Answer;
     }
 
@@ -284,7 +271,12 @@ public sealed partial class ItemsService : Protocol.Api.Items.ItemsBase
         CancellationTokenSource deadline = _deadlines.Begin();
         try
         {
-            return await _pipeline.RunAsync(call, AccessOf(context, call.Operation), deadline.Token);
+            RequestAccess access = AccessOf(context, call.Operation);
+            (access.Memory, access.BuildsMessages) = (context.GetHttpContext().Features.Get<MemoryShare>(), true);
+            ValueTask<ApiError?> running = _pipeline.RunAsync(call, access, deadline.Token);
+            return await (running.IsCompleted || !access.Permit.IsReadOnly
+                ? running
+                : access.EndIfLeftAsync(running, deadline, context.CancellationToken));
         }
         finally
         {

@@ -3,10 +3,7 @@ using Microsoft.Extensions.ObjectPool;
 
 namespace DynaCluster.Router.Grpc;
 
-/// <summary>
-/// Pooled cancellation tokens that fire only at the request's deadline. A client disconnect does not cancel the work,
-/// which runs to its outcome anyway.
-/// </summary>
+/// <summary>Pooled cancellation tokens that fire at the request's deadline.</summary>
 internal sealed class RequestDeadlines(TimeProvider time, TimeSpan duration)
 {
     private readonly DefaultObjectPool<CancellationTokenSource> _sources =

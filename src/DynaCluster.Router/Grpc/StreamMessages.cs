@@ -84,12 +84,18 @@ internal static class StreamMessages
         return description;
     }
 
-    public static void Write(GetRecordsResponse answer, RecordsPage page, string region)
+    /// <returns>False if there is no memory for the records.</returns>
+    public static bool TryWrite(GetRecordsResponse answer, RecordsPage page, string region, RequestAccess access)
     {
         (answer.NextShardIterator, answer.HasMore) = (page.NextIterator ?? "", page.HasMore);
         foreach (Change change in page.Changes)
         {
             StreamEvent shown = new(page, change);
+            if (!access.TryHold(shown.NewImage.Encoded) || !access.TryHold(shown.OldImage.Encoded))
+            {
+                return false;
+            }
+
             answer.Records.Add(new StreamRecord
             {
                 EventId = shown.Id,
@@ -105,6 +111,8 @@ internal static class StreamMessages
                 Expired = shown.IsExpiry,
             });
         }
+
+        return true;
     }
 
     private static AttributeMap? Image(MapView image) => image.Encoded.IsEmpty ? null : ItemMessageWriter.Map(image);

@@ -81,7 +81,7 @@ internal static class BodyReader
             ReadResult result;
             try
             {
-                result = await reader.ReadAsync(token);
+                result = await exchange.AwaitClientAsync(reader.ReadAsync(token));
             }
             catch (InvalidDataException)
             {

@@ -39,7 +39,7 @@ public sealed partial class DynamoEndpoint
         }
 
         byte[]? compressed = ContentCoding.Encode(request[HeaderNames.AcceptEncoding], writer.Written.Span);
-        exchange.Body.Reset(Limits.KeptBufferBytesMax); // a slow client holds only its response's memory
+        exchange.EndWork();
         ReadOnlyMemory<byte> body = compressed is null ? writer.Written : compressed;
         return new(error?.Status ?? StatusCodes.Status200OK, contentType, body)
         {
@@ -59,7 +59,7 @@ public sealed partial class DynamoEndpoint
         response.Headers["x-amz-crc32"] = Crc32.HashToUInt32(body.Span).ToString(CultureInfo.InvariantCulture);
         if (exchange.Response.Capacity <= Limits.KeptBufferBytesMax)
         {
-            await response.BodyWriter.WriteAsync(body);
+            await exchange.AwaitClientAsync(response.BodyWriter.WriteAsync(body));
             return;
         }
 
@@ -68,7 +68,7 @@ public sealed partial class DynamoEndpoint
         for (int sent = 0; sent < body.Length; sent += Limits.KeptBufferBytesMax)
         {
             int length = Math.Min(Limits.KeptBufferBytesMax, body.Length - sent);
-            await response.BodyWriter.WriteAsync(body.Slice(sent, length), token);
+            await exchange.AwaitClientAsync(response.BodyWriter.WriteAsync(body.Slice(sent, length), token));
         }
     }
 

@@ -30,9 +30,10 @@ public sealed partial class DynamoEndpoint
             ApiError? error = length > Limits.KeptBufferBytesMax ? CheckBeforeLargeBody(request, claim, length) : null;
             if (error is null && await exchange.Body.TryReserveAsync((int)length))
             {
-                await request.ReadBodyAsync(exchange.Body.Extend((int)length));
+                await exchange.AwaitClientAsync(request.ReadBodyAsync(exchange.Body.Extend((int)length)));
                 error = await ExecuteAsync(request, exchange, claim);
-                await request.SendAsync(Finish(request, exchange, error, MediaType(request[HeaderNames.ContentType])));
+                PlainResponse response = Finish(request, exchange, error, MediaType(request[HeaderNames.ContentType]));
+                await exchange.AwaitClientAsync(request.SendAsync(response));
             }
             else
             {
@@ -64,6 +65,6 @@ public sealed partial class DynamoEndpoint
         await request.SendAsync(error.Status == StatusCodes.Status413PayloadTooLarge
             ? new PlainResponse(error.Status, ContentType: null, Body: default)
             : Finish(request, exchange, error, AmzJsonType));
-        await request.SkipBodyAsync();
+        await exchange.AwaitClientAsync(request.SkipBodyAsync());
     }
 }

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
+using DynaCluster.Model.Flows;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Router.AutoScaling;
@@ -54,6 +55,7 @@ public sealed partial class DynamoEndpoint
         _tokens = new TokenService(context.Options, Providers, context.Time);
         _iam = new IamService(context, operations.Operators?.Identities);
         _options = context.Options;
+        Memory = context.Memory;
         _regions = new OtherRegionGuard(context);
         _requestIds = new RequestIds(context.Random);
         _failures = new FailureEvents(context.Log, context.Time);
@@ -65,6 +67,8 @@ public sealed partial class DynamoEndpoint
     public Gatekeeper? Gate { get; init; }
 
     public ProviderDirectory Providers { get; }
+
+    public MemoryBudget Memory { get; }
 
     public async Task HandleAsync(HttpContext context)
     {
@@ -256,8 +260,10 @@ public sealed partial class DynamoEndpoint
 
         exchange.Body.Host = request.Host;
         exchange.Response.MustAnswer = !operation.IsRead;
-        return _pipeline.RunAsync(
+        access.Value.Memory = exchange.Memory;
+        ValueTask<ApiError?> running = _pipeline.RunAsync(
             new HttpCall(operation, exchange), access.Value, exchange.Begin(_options.RequestDeadline));
+        return running.IsCompleted ? running : access.Value.EndIfLeftAsync(running, exchange.Deadline, request.Left);
     }
 
     private Outcome<RequestAccess> CheckRegion(Outcome<RequestAccess> access, RequestView request, Permit permit)

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Router.Json;
@@ -14,8 +15,9 @@ internal sealed class Exchange : IDisposable
     private Exchange(TimeProvider time, MemoryBudget memory)
     {
         _time = time;
-        Body = new RequestBody(memory);
-        Response = new ResponseWriter(memory);
+        Memory = new MemoryShare(memory);
+        Body = new RequestBody(Memory);
+        Response = new ResponseWriter(Memory);
         _deadline = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
     }
 
@@ -23,10 +25,13 @@ internal sealed class Exchange : IDisposable
 
     public ResponseWriter Response { get; }
 
-    /// <summary>
-    /// Starts the deadline for one phase of the request. Only the deadline cancels the token. A client that disconnects
-    /// does not, because the operation's outcome is decided without it.
-    /// </summary>
+    /// <summary>All that the request holds: its body, what is parsed and read for it, and its response.</summary>
+    public MemoryShare Memory { get; }
+
+    /// <summary>The source of the token that <see cref="Begin"/> has returned.</summary>
+    public CancellationTokenSource Deadline => _deadline;
+
+    /// <summary>Starts the deadline for one phase of the request.</summary>
     public CancellationToken Begin(TimeSpan deadline)
     {
         if (_deadline.IsCancellationRequested)
@@ -38,17 +43,55 @@ internal sealed class Exchange : IDisposable
         return _deadline.Token;
     }
 
+    /// <summary>Releases all but the response, so that a slow client holds only that.</summary>
+    public void EndWork()
+    {
+        Body.Reset(Limits.KeptBufferBytesMax);
+        Memory.Resize(Response.ChargedBytes);
+    }
+
+    /// <summary>Charges the small buffers for as long as a transfer waits for the client.</summary>
+    public ValueTask AwaitClientAsync(ValueTask transfer)
+        => transfer.IsCompletedSuccessfully ? transfer : HoldBuffersAsync(transfer);
+
+    /// <inheritdoc cref="AwaitClientAsync"/>
+    public ValueTask<T> AwaitClientAsync<T>(ValueTask<T> transfer)
+        => transfer.IsCompletedSuccessfully ? transfer : HoldBuffersAsync(transfer);
+
     public void Dispose()
     {
         _deadline.Dispose();
         Body.Reset(keptBytesMax: 0);
         Response.Dispose();
+        Memory.Clear();
+    }
+
+    /// <summary>The transport has a copy of up to one kept buffer of the response.</summary>
+    private MemoryShare ChargeBuffers()
+    {
+        MemoryShare waiting = new(Memory.Budget);
+        waiting.Take(Body.UnchargedBytes + (2 * Math.Min(Response.Capacity, Limits.KeptBufferBytesMax)));
+        return waiting;
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
+    private async ValueTask HoldBuffersAsync(ValueTask transfer)
+    {
+        using MemoryShare waiting = ChargeBuffers();
+        await transfer;
+    }
+
+    private async ValueTask<T> HoldBuffersAsync<T>(ValueTask<T> transfer)
+    {
+        using MemoryShare waiting = ChargeBuffers();
+        return await transfer;
     }
 
     private void Reset()
     {
         Body.Reset(Limits.KeptBufferBytesMax);
         Response.Reset(Limits.KeptBufferBytesMax);
+        Memory.Clear();
         ResetDeadline();
     }
 

@@ -57,6 +57,11 @@ internal sealed class GetItemOperation(ItemContext context)
         }
 
         using GetResponse answer = outcome.Value;
+        if (access.BuildsMessages && !access.TryHold(answer.Item.Span))
+        {
+            return ApiErrors.LargeBodies;
+        }
+
         ConsumedUnits units = default;
         double cost = CapacityUnits.OfRead(answer.Size, call.Request.Consistent);
         units.AddTable(answer.IsCached ? 0 : cost);

@@ -28,6 +28,7 @@ internal abstract partial class WriteItemOperation
                 ? CheckUpdateSize(asked, input.Item.MapIn(scratch))
                 : null)
             ?? table.Missing;
+        access.HoldPlan(asked.Update.Length + asked.Condition.Length);
         return error is not null ? error : new WriteItemCall(table.Schema, 0, asked, CapacityMode.None, size)
         {
             TableName = input.TableName!.Value, // the table was found by it

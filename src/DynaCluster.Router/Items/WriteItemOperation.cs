@@ -96,6 +96,11 @@ internal abstract partial class WriteItemOperation(string name, ItemContext cont
         TableCharges charges = Context.Router.Charges(access, call.Table);
         if (outcome.Error is { } error)
         {
+            if (access.BuildsMessages && !access.TryHold(error.Item.Span))
+            {
+                return charges.Throttled(new Throttle(ThrottleCause.Overload), isWrite: true, call.Request.Key.Memory);
+            }
+
             if (error.Type == "ConditionalCheckFailedException") // the only rejection that is charged
             {
                 double cost = CapacityUnits.OfWrite(error.ItemBytes, call.SizeAfter);
@@ -116,6 +121,7 @@ internal abstract partial class WriteItemOperation(string name, ItemContext cont
         ConsumedUnits units = WriteUnits.Of(outcome.Value);
         charges.Charge(outcome.Value.IsMirrored ? default : units, isWrite: true);
         call.Part?.AddWrite(units.Total, outcome.Value);
+        access.TryHold(access.BuildsMessages ? outcome.Value.Attributes.Span : [], isOwed: true);
         write(target, new WriteItemDone(call, outcome.Value, units));
         return null;
     }
@@ -162,6 +168,8 @@ internal abstract partial class WriteItemOperation(string name, ItemContext cont
         {
             return ApiErrors.Violation(error);
         }
+
+        access.HoldPlan(request.Update.Length + request.Condition.Length);
 
         // DynamoDB does not limit the size of an update that a PartiQL statement makes.
         error = table.Missing

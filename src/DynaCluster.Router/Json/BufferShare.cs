@@ -6,19 +6,18 @@ namespace DynaCluster.Router.Json;
 
 /// <summary>
 /// One buffer's share of the request memory budget. Buffers up to <see cref="Limits.KeptBufferBytesMax"/> are reused
-/// for the next request and are not charged.
+/// for the next request, and are charged only while they wait for a client. They do not grow without room, though.
 /// </summary>
-/// <param name="memory">The budget; null disables accounting.</param>
+/// <param name="memory">The request's share; null disables accounting.</param>
 /// <param name="factor">Bytes charged for each byte of the buffer, including that byte.</param>
-internal struct BufferShare(MemoryBudget? memory, int factor)
+internal struct BufferShare(MemoryShare? memory, int factor)
 {
     private long _taken;
 
     /// <summary>What it was given, and has until <see cref="Reset"/>.</summary>
     public long Given { get; private set; }
 
-    /// <inheritdoc cref="MemoryBudget.IsUsedUp"/>
-    public readonly bool IsBudgetUsedUp => memory is { IsUsedUp: true };
+    public readonly long Taken => _taken;
 
     /// <summary>Before a larger array is made, and after one was given back.</summary>
     /// <param name="bytes">Length of the array.</param>
@@ -26,6 +25,11 @@ internal struct BufferShare(MemoryBudget? memory, int factor)
     /// <exception cref="ApiException">There is no more; the share is as before.</exception>
     public void Resize(int bytes, bool isOwed = false)
     {
+        if (bytes > Limits.UncountedBytesMax && !isOwed && _taken == 0 && memory is { Budget.IsUsedUp: true })
+        {
+            throw new ApiException(ApiErrors.LargeBodies);
+        }
+
         long counted = Math.Max(Given, bytes > Limits.KeptBufferBytesMax ? (long)bytes * factor : 0);
         if (memory is null || counted == _taken)
         {

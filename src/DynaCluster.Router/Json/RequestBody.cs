@@ -7,11 +7,11 @@ namespace DynaCluster.Router.Json;
 /// <summary>A request body: contiguous, valid UTF-8 in a pooled array that is reused after the request.</summary>
 public sealed class RequestBody
 {
-    private readonly MemoryBudget? _memory;
+    private readonly MemoryShare? _memory;
     private byte[] _buffer = [];
     private BufferShare _share;
 
-    internal RequestBody(MemoryBudget memory)
+    internal RequestBody(MemoryShare memory)
     {
         _memory = memory;
         _share = new BufferShare(memory, Limits.RequestMemoryFactor);
@@ -35,6 +35,13 @@ public sealed class RequestBody
     public ReadOnlyMemory<byte> Memory => _buffer.AsMemory(0, Length);
 
     public ReadOnlySpan<byte> Span => _buffer.AsSpan(0, Length);
+
+    /// <summary>The bytes of the array, unless they are charged already.</summary>
+    internal int UnchargedBytes => _share.Taken == 0 ? _buffer.Length : 0;
+
+    /// <summary>Takes memory for objects that are made of the body.</summary>
+    /// <inheritdoc cref="MemoryShare.Demand" path="/exception"/>
+    internal void Demand(long bytes) => _memory?.Demand(bytes);
 
     /// <summary>Makes room for a body whose length is known, and for what will be made of it, when its turn
     /// comes.</summary>

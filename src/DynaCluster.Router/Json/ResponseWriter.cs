@@ -28,7 +28,7 @@ public sealed class ResponseWriter : IBufferWriter<byte>, IDisposable
 
     public ResponseWriter() => Json = new Utf8JsonWriter(this, s_writerOptions);
 
-    internal ResponseWriter(MemoryBudget memory)
+    internal ResponseWriter(MemoryShare memory)
         : this() => _share = new BufferShare(memory, factor: 1);
 
     /// <summary>False: nothing was changed, so writing throws <see cref="ApiErrors.LargeBodies"/> while requests hold
@@ -40,8 +40,7 @@ public sealed class ResponseWriter : IBufferWriter<byte>, IDisposable
     /// and would miss its checksum.</summary>
     internal bool HasNoBody { get; set; }
 
-    /// <summary>Changes that ask for a large answer should wait: there may be no memory for it.</summary>
-    internal bool IsBudgetUsedUp => _share.IsBudgetUsedUp;
+    internal long ChargedBytes => _share.Taken;
 
     /// <summary>Bytes of the array.</summary>
     internal int Capacity => _buffer.Length;

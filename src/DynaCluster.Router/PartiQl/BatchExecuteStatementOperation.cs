@@ -34,6 +34,7 @@ internal sealed class BatchExecuteStatementOperation(ItemContext context)
             return error;
         }
 
+        access.BuildsMessages = true;
         (Statement? Parsed, ApiError? Error)[] parsed = [.. request.Statements.Select(Parse)];
         StatementRunner runner = new(_operations, access);
         if (runner.Authorize(parsed.Select(static one => one.Parsed).OfType<Statement>()) is { } denial)
@@ -215,15 +216,19 @@ internal sealed class BatchExecuteStatementOperation(ItemContext context)
 
             Outcome<StatementAnswer> done = await runner.RunAsync(parsed, request, token);
             return done.Error is { } error
-                ? (Fail(error, parsed.Table), null)
+                ? (Fail(AsThrottle(error), parsed.Table), null)
                 : (new BatchStatementResponse { TableName = parsed.Table, Item = ItemOf(done.Value) },
                     done.Value.Capacity);
         }
         catch (ApiException e)
         {
-            return (Fail(StatementErrors.Reword(e.Error), null), null);
+            return (Fail(StatementErrors.Reword(AsThrottle(e.Error)), null), null);
         }
     }
+
+    /// <summary>A statement's error has no code for an unavailable service.</summary>
+    private static ApiError AsThrottle(ApiError error)
+        => error == ApiErrors.LargeBodies ? ApiErrors.Throttled(new Throttle(ThrottleCause.Overload)) : error;
 
     /// <returns>Null if the statement names no item; it fails by itself then.</returns>
     private static ItemKey? FindItem(StatementRunner runner, Statement? statement)

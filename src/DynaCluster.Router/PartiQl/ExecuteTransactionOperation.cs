@@ -50,6 +50,7 @@ internal sealed class ExecuteTransactionOperation(ItemContext context)
         Statement[] statements = [.. request.TransactStatements.Select(
             (one, at) => At(at, () => _operations.Parse(one.Statement, one.Parameters)))];
         bool[] reads = [.. statements.Select(static one => one is SelectStatement { IsCondition: false })];
+        access.BuildsMessages = true;
         StatementRunner runner = new(_operations, access);
         return runner.Authorize(statements) is { } denial ? denial
             : reads.Distinct().Count() > 1 ? ApiErrors.TransactionStatementsMixed

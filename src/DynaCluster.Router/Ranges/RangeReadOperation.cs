@@ -86,6 +86,7 @@ internal abstract class RangeReadOperation(string name, ItemContext context)
         }
 
         TableCharges charges = Context.Router.Charges(access, call.Table);
+        access.HoldPlan(call.Filter.Length + call.Projection.Length);
         var page = new RangePage();
         for (ulong from = call.Hashes.Low; from <= call.Hashes.High;)
         {
@@ -101,6 +102,11 @@ internal abstract class RangeReadOperation(string name, ItemContext context)
             {
                 call.Part?.Fail(error.Throttle is null ? error : null);
                 return error.Throttle is { } throttle ? Throttled(call, charges, throttle) : error;
+            }
+
+            if (!access.TryHold(outcome.Value.Page.Items.Span))
+            {
+                return ApiErrors.LargeBodies;
             }
 
             if (page.Add(call, outcome.Value.Page) || outcome.Value.LastHash == ulong.MaxValue)
@@ -128,11 +134,10 @@ internal abstract class RangeReadOperation(string name, ItemContext context)
         return null;
     }
 
-    /// <summary>Encoding a long page takes milliseconds, in which this thread should serve point reads. A page
-    /// waits only if the memory budget has room for it.</summary>
+    /// <summary>Encoding a long page takes milliseconds, in which this thread should serve point reads.</summary>
     private Task WriteAsync<TTarget>(RangeReadDone done, AnswerWriter<TTarget, RangeReadDone> write, TTarget target)
     {
-        if (done.Page.ItemBytes > 2 * Limits.FirstPieceBytes && Context.Router.Memory.TryTake(done.Page.ItemBytes))
+        if (done.Page.ItemBytes > 2 * Limits.FirstPieceBytes)
         {
             return WriteLongAsync(done, write, target);
         }
@@ -145,7 +150,6 @@ internal abstract class RangeReadOperation(string name, ItemContext context)
         RangeReadDone done, AnswerWriter<TTarget, RangeReadDone> write, TTarget target)
         => Context.Router.LargeReads.RunAsync(done.Call.Table.Id, () =>
         {
-            Context.Router.Memory.Return(done.Page.ItemBytes); // the response takes its own share
             write(target, done);
             return true;
         });

@@ -21,6 +21,8 @@ internal sealed class HttpContextView(HttpContext context) : RequestView
 
     public override bool IsRelayed => context.Features.Get<RelayedCaller>() is not null;
 
+    public override CancellationToken Left => context.RequestAborted;
+
     public override bool IsForwarded => context.Features.Get<ForwardedCaller>() is not null;
 
     public override string Method => context.Request.Method;

@@ -31,7 +31,7 @@ internal abstract class ItemOperation<TInput, TCall, TDone>(string name, ItemCon
         CancellationToken token)
     {
         Outcome<TCall> call = Prepare(request, codec.Read, access);
-        ApiError? error = call.Error ?? Authorize(call.Value, access) ?? CheckMemory(call.Value, target)
+        ApiError? error = call.Error ?? Authorize(call.Value, access) ?? CheckMemory(call.Value, access)
             ?? Admit(call.Value, access);
         return error is null ? ActAsync(call.Value, codec.Write, target, access, token) : new(error);
     }
@@ -84,6 +84,6 @@ internal abstract class ItemOperation<TInput, TCall, TDone>(string name, ItemCon
         return null;
     }
 
-    private ApiError? CheckMemory<TTarget>(in TCall call, TTarget target)
-        => MustReturnItem(call) && target is ResponseWriter { IsBudgetUsedUp: true } ? ApiErrors.LargeBodies : null;
+    private ApiError? CheckMemory(in TCall call, RequestAccess access)
+        => MustReturnItem(call) && access.Memory is { Budget.IsUsedUp: true } ? ApiErrors.LargeBodies : null;
 }

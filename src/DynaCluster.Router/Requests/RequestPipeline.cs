@@ -70,6 +70,7 @@ internal sealed class RequestPipeline(RouterContext context)
         }
 
         access.Report(error);
+        access.Request = null; // a pooled HTTP/2 stream keeps the access after its memory has been returned
         if (error is not null)
         {
             span?.NoteError(error.Type, isFailure: error.Status >= 500);
@@ -132,7 +133,8 @@ internal sealed class RequestPipeline(RouterContext context)
     {
         if (failure is OperationCanceledException)
         {
-            return ApiErrors.InternalFailure; // the deadline has passed, so the outcome is unknown
+            // After the deadline, the outcome is unknown.
+            return access.HasClientLeft ? ApiErrors.ClientLeft : ApiErrors.InternalFailure;
         }
 
         if (call.RefusalOf(failure) is { } refusal)
@@ -140,7 +142,7 @@ internal sealed class RequestPipeline(RouterContext context)
             return refusal;
         }
 
-        // The budget covers only the requests' own buffers, so a small heap can still run out of memory.
+        // The budget does not cover the log and the caches, so a small heap can still run out of memory.
         if (failure is OutOfMemoryException && access.Permit.IsReadOnly)
         {
             return ApiErrors.LargeBodies;

@@ -29,6 +29,9 @@ public abstract class RequestView
     /// <summary>Whether another region has forwarded the request.</summary>
     public abstract bool IsForwarded { get; }
 
+    /// <summary>Cancelled when the client has closed its connection.</summary>
+    public virtual CancellationToken Left => CancellationToken.None;
+
     public abstract string Method { get; }
 
     /// <summary>The path and the query, as they were sent.</summary>

@@ -22,6 +22,7 @@ internal sealed class TransactGetItemsOperation(ItemContext context)
         new(TransactGetItemsWire.Read, TransactGetItemsWire.Write);
 
     private readonly TransactionSlots _places = new(context.Router);
+    private readonly ItemSizes _sizes = new();
 
     public override bool IsRead => true;
 
@@ -45,6 +46,12 @@ internal sealed class TransactGetItemsOperation(ItemContext context)
             return unsupported;
         }
 
+        long expected = Math.Min(call.Items.Length * _sizes.Of(call.Items[0].Table.Id), Limits.TransactionBytesMax);
+        if (!await access.TryReserveAsync(expected, expected, target))
+        {
+            return ApiErrors.LargeBodies;
+        }
+
         Outcome<IReadOnlyList<GetResponse>> outcome = await Context.Items.TransactReadAsync(
             [.. call.Items.Select(static item => item.Request)], [.. call.Items.Select(static item => item.Hash)],
             token);
@@ -64,6 +71,12 @@ internal sealed class TransactGetItemsOperation(ItemContext context)
             && outcome.Value.Sum(static item => item.Size + item.UnbilledBytes) > Limits.TransactionBytesMax)
         {
             return ApiErrors.TransactionReadsTooMuch; // without the option, only each group checks its part
+        }
+
+        _sizes.Note(call.Items[0].Table.Id, outcome.Value.Sum(static item => item.Item.Length) / call.Items.Length);
+        if (!outcome.Value.All(item => access.TryHold(item.Item.Span)))
+        {
+            return ApiErrors.LargeBodies;
         }
 
         List<TableUnits> units = [];

@@ -125,6 +125,11 @@ internal sealed class SearchVectorsOperation(ItemContext context)
             return ApiErrors.SearchResponseTooLarge;
         }
 
+        if (access.BuildsMessages && !found.Value.Items.All(near => access.TryHold(near.Item.Span)))
+        {
+            return ApiErrors.LargeBodies;
+        }
+
         long billed = Math.Max(Limits.VectorRequestBytesMin, call.Request.Vector.Length + found.Value.Size);
         charges.ChargeVectors(billed);
         charges.Meter.CountReturned(0, found.Value.Items.Count);

@@ -204,8 +204,8 @@ public sealed class ServerHost(ServerOptions options, SettingsSource settings, P
         string? endpoint = await OpenApisAsync(operators, secrets, gate, router, services);
         WebApplication listener = GrpcListener.Build(
             _grpcPort, _logging, services, secrets,
-            new CallGate(gate, options.TakesClearText) { Regions = new(router) }, options.DefersGrpc,
-            _sharedPort);
+            new CallGate(gate, options.TakesClearText) { Regions = new(router), Memory = router.Memory },
+            options.DefersGrpc, _sharedPort);
         string grpc = await StartApiAsync(listener, _grpcPort.EndPoint, OptionTable.GrpcPort.Name);
         _replicator?.Start();
         node.RecentMetrics.Start();
@@ -218,6 +218,8 @@ public sealed class ServerHost(ServerOptions options, SettingsSource settings, P
     private void StartInspection(ClusterNode node, ServerSecrets secrets, NextStartMonitor nextStart)
     {
         nextStart.Start(node.Host.Catalog);
+        _meter.Observe(OperationMetricList.RequestMemory, () => node.Memory.Taken + node.Memory.Reserve.Taken);
+        _meter.Observe(OperationMetricList.RequestMemoryLimit, () => node.Memory.BytesMax);
         _meter.Observe(OperationMetricList.NextStartBlocked, () => nextStart.IsBlocked ? 1 : 0);
         node.InspectAsync = new NodeInspector(options, processLog, node, secrets, _metrics)
         {

@@ -1,5 +1,6 @@
 using DynaCluster.Consensus.Ports;
 using DynaCluster.Model.Errors;
+using DynaCluster.Model.Flows;
 using DynaCluster.Protocol.Channels;
 using DynaCluster.Router.Forwarding;
 using DynaCluster.Router.Grpc;
@@ -23,6 +24,9 @@ public sealed class CallGate(Gatekeeper gate, bool takesClearText)
 
     /// <summary>Null while the node is starting.</summary>
     public OtherRegionGuard? Regions { get; init; }
+
+    /// <summary>Null while the node is starting.</summary>
+    public MemoryBudget? Memory { get; init; }
 
     public Task ServeAsync(HttpContext context, RequestDelegate next)
     {

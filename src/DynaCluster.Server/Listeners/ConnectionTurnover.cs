@@ -9,16 +9,45 @@ namespace DynaCluster.Server.Listeners;
 /// </summary>
 internal sealed class ConnectionTurnover(int most, TimeProvider time)
 {
+    /// <summary>The heap for each connection that Kestrel serves, whose headers and buffers are not charged.</summary>
+    public const int KestrelConnectionBytes = 512 * 1024;
+
+    /// <summary>The same for a connection on a socket loop.</summary>
+    public const int LoopConnectionBytes = 80 * 1024;
+
+    private const int ConnectionsMax = 10_000;
+    private const int FilesPerConnection = 4;
+    private const int ClosingMax = 1_000;
+
     private readonly Lock _gate = new();
     private readonly LinkedList<(ConnectionContext Connection, long OpenedAt)> _open = new();
 
+    private int _served;
+
     public int Most => most;
+
+    /// <summary>With the connections that have not closed yet. Further ones are rejected.</summary>
+    public int ServedMax { get; private init; } = int.MaxValue;
+
+    /// <summary>As many connections as the process has memory and files for.</summary>
+    public static ConnectionTurnover Of(int bytesPerConnection)
+    {
+        long fitting = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / bytesPerConnection;
+        int most = (int)Math.Min(Math.Min(ConnectionsMax, fitting), OpenFileLimit.Read() / FilesPerConnection);
+        return new(most, TimeProvider.System) { ServedMax = most + (int)Math.Min(ClosingMax, fitting / 4) };
+    }
 
     public async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
     {
         LinkedListNode<(ConnectionContext, long)> own;
         lock (_gate)
         {
+            if (_served >= ServedMax)
+            {
+                return;
+            }
+
+            _served++;
             own = _open.AddLast((connection, time.GetTimestamp()));
         }
 
@@ -31,6 +60,7 @@ internal sealed class ConnectionTurnover(int most, TimeProvider time)
         {
             lock (_gate)
             {
+                _served--;
                 own.List?.Remove(own);
             }
         }

@@ -99,6 +99,7 @@ public sealed class DaxListener(ServerOptions options, ClusterNode node) : IAsyn
         await endpoint.ServeAsync(
             new DaxConnection(connection.Transport, peer)
             {
+                Left = connection.ConnectionClosed,
                 IsConfidential = TlsListener.IsConfidential(peer),
                 Refusal = options.TakesClearText || TlsListener.IsEncrypted(peer) ? null : ApiErrors.DaxTlsRequired,
             },

@@ -1,7 +1,10 @@
 using DynaCluster.Consensus.Ports;
 using DynaCluster.Model;
 using DynaCluster.Router.Grpc;
+using DynaCluster.Router.Identity;
 using DynaCluster.Server.Security;
+using Google.Protobuf.Reflection;
+using Grpc.AspNetCore.Server;
 using Grpc.Reflection;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 
@@ -37,7 +40,9 @@ public static class GrpcListener
         {
             grpc.MaxReceiveMessageSize = Limits.GrpcMessageBytesMax;
             grpc.MaxSendMessageSize = Limits.GrpcMessageBytesMax;
-        });
+        })
+            .AddServiceOptions<ReflectionV1ServiceImpl>(LimitStream)
+            .AddServiceOptions<ReflectionServiceImpl>(LimitStream);
         foreach (GrpcListenerService service in services)
         {
             service.Add(builder.Services);
@@ -49,6 +54,15 @@ public static class GrpcListener
         WebApplication app = builder.Build();
         app.Use((context, next) => IsCall(context.Request) ? next(context) : RejectHttpApiAsync(context.Response));
         app.Use(gate.ServeAsync);
+        if (gate.Memory is { } memory)
+        {
+            // Other regions limit their calls themselves, and replication must not wait for clients.
+            LargeCalls calls = new(memory, InputFinder(services));
+            app.Use((context, next) => Rights.Find(context.Request.Path.Value ?? "") is { IsByCertificate: true }
+                ? next(context)
+                : calls.ServeAsync(context, next));
+        }
+
         HttpHost.FollowTraces(app);
         ServiceRoutes.Map(app, mapsOnFirstCall, routes =>
         {
@@ -61,6 +75,19 @@ public static class GrpcListener
             routes.MapGrpcService<ReflectionServiceImpl>(); // some tools still use v1alpha
         });
         return app;
+    }
+
+    /// <summary>Only a call's first message is charged.</summary>
+    private static void LimitStream(GrpcServiceOptions service)
+        => service.MaxReceiveMessageSize = Limits.UncountedBytesMax;
+
+    /// <summary>The descriptors are built when the first large message arrives.</summary>
+    private static Func<string, MessageDescriptor?> InputFinder(IReadOnlyList<GrpcListenerService> services)
+    {
+        Lazy<Dictionary<string, MessageDescriptor>> inputs = new(() => services
+            .SelectMany(static service => service.Descriptors()).SelectMany(static service => service.Methods)
+            .ToDictionary(static method => $"/{method.Service.FullName}/{method.Name}", static one => one.InputType));
+        return path => inputs.Value.GetValueOrDefault(path);
     }
 
     private static bool IsCall(HttpRequest request) => request.Path.Value == ForwardingReceiver.Path

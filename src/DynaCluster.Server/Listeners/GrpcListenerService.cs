@@ -37,9 +37,5 @@ public sealed record GrpcListenerService(
             services.AddGrpc().AddServiceOptions<ItemsService>(
                 static options => options.Interceptors.Add<MessageInterceptor>());
         },
-        routes => routes.MapGrpcService<ItemsService>().Add(endpoint =>
-        {
-            RequestDelegate serve = endpoint.RequestDelegate!; // a gRPC method always has one
-            endpoint.RequestDelegate = context => items.LargeCalls.ServeAsync(context, serve);
-        }));
+        static routes => routes.MapGrpcService<ItemsService>());
 }

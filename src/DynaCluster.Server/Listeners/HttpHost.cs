@@ -12,7 +12,7 @@ using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
-using Microsoft.Extensions.Options;
+using Microsoft.Extensions.Options;using static DynaCluster.Server.Listeners.ConnectionTurnover;
 
 namespace DynaCluster.Server.Listeners;
 
@@ -21,14 +21,6 @@ namespace DynaCluster.Server.Listeners;
 /// </summary>
 public static class HttpHost
 {
-    /// <summary>The open connections of one listener, at most the process's file limit divided by the factor below. For
-    /// each further connection, the oldest one is closed after its current request.</summary>
-    private const int HttpConnectionsMax = 10_000;
-    private const int FilesPerHttpConnection = 4;
-
-    /// <summary>Connections beyond that limit that have not closed yet. Further connections are rejected.</summary>
-    private const int HttpConnectionsClosingMax = 1_000;
-
     internal const int HttpHeadersMax = 100;
 
     internal static readonly TimeSpan HttpHeadersDuration = TimeSpan.FromSeconds(30);
@@ -49,7 +41,7 @@ public static class HttpHost
         ListenAddresses addresses, ILoggerFactory logging, Func<string, SslServerAuthenticationOptions>? tls,
         HttpProtocols protocols, Action<ListenOptions>? extend)
     {
-        WebApplicationBuilder builder = CreateKestrel(addresses, logging, listen =>
+        WebApplicationBuilder builder = CreateKestrel(addresses, logging, KestrelConnectionBytes, listen =>
         {
             listen.Protocols = protocols;
             if (tls is not null)
@@ -102,7 +94,7 @@ public static class HttpHost
         }
 
         ILogger log = logging.CreateLogger("DynaCluster.Server");
-        WebApplicationBuilder builder = CreateKestrel(addresses, logging, listen =>
+        WebApplicationBuilder builder = CreateKestrel(addresses, logging, LoopConnectionBytes, listen =>
         {
             listen.Protocols = HttpProtocols.Http1;
             IMeterFactory meters = listen.ApplicationServices.GetRequiredService<IMeterFactory>();
@@ -194,17 +186,16 @@ public static class HttpHost
     };
 
     private static WebApplicationBuilder CreateKestrel(
-        ListenAddresses addresses, ILoggerFactory logging, Action<ListenOptions> configure)
+        ListenAddresses addresses, ILoggerFactory logging, int bytesPerConnection, Action<ListenOptions> configure)
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(logging).AddSingleton<IHostLifetime, SignalFreeLifetime>();
-        var connections = new ConnectionTurnover(
-            (int)Math.Min(HttpConnectionsMax, OpenFileLimit.Read() / FilesPerHttpConnection), TimeProvider.System);
+        ConnectionTurnover connections = ConnectionTurnover.Of(bytesPerConnection);
         builder.Services.AddSingleton(connections);
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
-            kestrel.Limits.MaxConcurrentConnections = connections.Most + HttpConnectionsClosingMax;
+            kestrel.Limits.MaxConcurrentConnections = connections.ServedMax;
             kestrel.Limits.MaxRequestHeadersTotalSize = Limits.HttpHeadersBytesMax;
             kestrel.Limits.MaxRequestHeaderCount = HttpHeadersMax;
             kestrel.Limits.RequestHeadersTimeout = HttpHeadersDuration;

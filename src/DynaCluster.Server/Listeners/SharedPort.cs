@@ -17,6 +17,10 @@ public sealed class SharedPort(bool requiresTls)
     private readonly TaskCompletionSource<ConnectionDelegate> _grpc =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    /// <summary>Created late, because the heap's limit is set after this object exists.</summary>
+    private readonly Lazy<ConnectionTurnover> _diverted =
+        new(static () => ConnectionTurnover.Of(ConnectionTurnover.KestrelConnectionBytes));
+
     public bool RequiresTls => requiresTls;
 
     /// <summary>For how long a new connection may send nothing.</summary>
@@ -43,7 +47,7 @@ public sealed class SharedPort(bool requiresTls)
         else if (isHttp2 == true && await FindGrpcAsync(connection) is { } grpc)
         {
             connection.Features.Set(this);
-            await grpc(connection);
+            await _diverted.Value.ServeAsync(connection, grpc);
         }
     });
 

@@ -12,6 +12,7 @@ public static class OperationMetricList
             BuildInfo, RecoveryPointAge, RecoveryPointLimit, RewoundItems, TokenExchanges, KeyFetches, Patterns,
             EvictedPatterns, InvariantViolations, HttpHandovers, IncrementalBackups, DamagedBackups,
             ProxyProtocolRejections, NextStartBlocked, IndexWait, IndexWaitFailures, OtherRegionRequests,
+            RequestMemory, RequestMemoryLimit,
         ];
 
     public static MetricDefinition OtherRegionRequests { get; } = new(
@@ -89,6 +90,14 @@ public static class OperationMetricList
         Counter, "dynacluster.proxy_protocol.rejections", "{connection}",
         "Connections to `--proxy-protocol-port` that were closed, because the sender is not listed or the header is "
             + "invalid.");
+
+    public static MetricDefinition RequestMemory { get; } = new(
+        Gauge, "dynacluster.request_memory.used", "By",
+        "Memory that requests, queued writes, prepared transactions and unsent responses hold.");
+
+    public static MetricDefinition RequestMemoryLimit { get; } = new(
+        Gauge, "dynacluster.request_memory.limit", "By",
+        "The use beyond which large requests wait or are rejected. Small and running requests may exceed it.");
 
     public static MetricDefinition NextStartBlocked { get; } = new(
         Gauge, "dynacluster.next_start.blocked", "{node}",

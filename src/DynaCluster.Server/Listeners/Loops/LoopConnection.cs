@@ -56,7 +56,8 @@ internal sealed class LoopConnection : DefaultConnectionContext
     }
 
     /// <summary>Makes the input pipe begin with bytes that were read from <see cref="Stream"/>.</summary>
-    public void Replay(byte[] unread) => Transport = new Pipes(new ReplayStream(unread, Stream), Stream);
+    public void Replay(byte[] unread)
+        => Transport = new Pipes(new ReplayStream(unread, Stream), _tls is null ? _stream : new TlsOutput(_tls));
 
     /// <summary>Labels the connection in Kestrel's metrics, unless it already has the label.</summary>
     public void AddMetricTag(string name, string value)
@@ -117,7 +118,7 @@ internal sealed class LoopConnection : DefaultConnectionContext
             },
             state: null, token);
         Features.Set<ITlsHandshakeFeature>(new Handshake(_tls.SslProtocol));
-        Transport = new Pipes(_tls, _tls);
+        Transport = new Pipes(_tls, new TlsOutput(_tls));
         return _tls.SslProtocol;
     }
 

@@ -1,3 +1,5 @@
+using DynaCluster.Model.Flows;
+using DynaCluster.Server.Listeners.Loops;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 
@@ -11,6 +13,9 @@ internal sealed class ClientTimeouts : IDisposable
 {
     /// <summary>Kestrel's default for bodies in both directions.</summary>
     private const double BytesPerSecondMin = 240;
+
+    /// <summary>The rate while other requests need the memory that a client holds.</summary>
+    private const double ContendedBytesPerSecondMin = 64 * 1024;
     private const long Never = long.MaxValue;
 
     private static readonly TimeSpan s_grace = TimeSpan.FromSeconds(5);
@@ -21,16 +26,21 @@ internal sealed class ClientTimeouts : IDisposable
     private readonly TimeProvider _time;
     private readonly CancellationTokenSource _idle;
     private readonly CancellationTokenSource _request = new();
+    private readonly CancellationTokenSource _left = new();
+    private readonly LoopConnection _connection;
+    private readonly MemoryBudget _memory;
     private readonly Lock _gate = new();
     private long _idleDeadline = Never;
     private long _requestDeadline = Never;
     private long _checkedAt = TimeProvider.System.GetTimestamp();
     private long _paused;
+    private long _contendedDeadline = Never;
+    private bool _hadInputEnded;
     private bool _isDisposed;
 
-    public ClientTimeouts(ConnectionContext connection, TimeProvider time)
+    public ClientTimeouts(LoopConnection connection, TimeProvider time, MemoryBudget memory)
     {
-        _time = time;
+        (_connection, _time, _memory) = (connection, time, memory);
         _idle = CancellationTokenSource.CreateLinkedTokenSource(
             connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default);
         connection.Features.Get<IConnectionHeartbeatFeature>()?.OnHeartbeat(
@@ -40,6 +50,10 @@ internal sealed class ClientTimeouts : IDisposable
     /// <summary>Whether the connection must end after its current request: the listener is stopping, has too many
     /// connections, or has just found this one idle.</summary>
     public bool IsClosing => _idle.IsCancellationRequested;
+
+    /// <summary>Cancelled if the connection is still served a second after the client has closed its output. A client
+    /// that closes only that half thus gets the responses that are ready by then.</summary>
+    public CancellationToken Left => _left.Token;
 
     /// <summary>A timestamp of a clock that stands still while the server is paused.</summary>
     public long Now => _time.GetTimestamp() - Volatile.Read(ref _paused);
@@ -56,9 +70,12 @@ internal sealed class ClientTimeouts : IDisposable
     }
 
     /// <param name="begun">The value of <see cref="Now"/> from which the time counts.</param>
+    /// <param name="bytes">What the client must have transferred by then.</param>
     /// <returns>The token of a wait within a request. Once it is cancelled, it stays so.</returns>
-    public CancellationToken Begin(long begun, TimeSpan allowed)
+    public CancellationToken Begin(long begun, TimeSpan allowed, long bytes = 0)
     {
+        TimeSpan contended = s_grace + TimeSpan.FromSeconds(bytes / ContendedBytesPerSecondMin);
+        Volatile.Write(ref _contendedDeadline, After(begun, contended));
         Volatile.Write(ref _requestDeadline, After(begun, allowed));
         return _request.Token;
     }
@@ -67,6 +84,7 @@ internal sealed class ClientTimeouts : IDisposable
     {
         Volatile.Write(ref _idleDeadline, Never);
         Volatile.Write(ref _requestDeadline, Never);
+        Volatile.Write(ref _contendedDeadline, Never);
     }
 
     public void Dispose()
@@ -76,6 +94,7 @@ internal sealed class ClientTimeouts : IDisposable
             _isDisposed = true;
             _idle.Dispose();
             _request.Dispose();
+            _left.Dispose();
         }
     }
 
@@ -94,7 +113,10 @@ internal sealed class ClientTimeouts : IDisposable
         long now = Now;
         CancellationTokenSource? late = now > Volatile.Read(ref _idleDeadline) ? _idle
             : now > Volatile.Read(ref _requestDeadline) ? _request
+            : now > Volatile.Read(ref _contendedDeadline) && _memory.IsContended ? _request
+            : _hadInputEnded ? _left
             : null;
+        _hadInputEnded = _connection.Socket.HasInputEnded;
         if (late is not null)
         {
             lock (_gate)

@@ -25,6 +25,7 @@ internal sealed class PlainConnection : PlainRequest, IDisposable
     private readonly PlainService _service;
     private readonly ClientTimeouts _timeouts;
     private readonly PlainHead _head = new();
+    private readonly MemoryShare _headMemory;
     private readonly IPAddress? _peer;
     private byte[] _input = ArrayPool<byte>.Shared.Rent(InputBytes);
 
@@ -37,7 +38,8 @@ internal sealed class PlainConnection : PlainRequest, IDisposable
 
     public PlainConnection(LoopConnection connection, PlainService service)
     {
-        (_connection, _service, _timeouts) = (connection, service, new ClientTimeouts(connection, service.Time));
+        (_connection, _service, _headMemory) = (connection, service, new MemoryShare(service.Memory));
+        _timeouts = new ClientTimeouts(connection, service.Time, service.Memory);
         _peer = (connection.RemoteEndPoint as IPEndPoint)?.Address;
         IsRelayed = connection.Features.Get<RelayedCaller>() is not null;
         IsFromTrustedProxy = !IsRelayed && ProxyChain.IsProxy(service.Proxies, _peer);
@@ -53,6 +55,8 @@ internal sealed class PlainConnection : PlainRequest, IDisposable
     public override bool IsFromTrustedProxy { get; }
 
     public override bool IsRelayed { get; }
+
+    public override CancellationToken Left => _timeouts.Left;
 
     public override string Host => _head.Host;
 
@@ -142,13 +146,15 @@ internal sealed class PlainConnection : PlainRequest, IDisposable
         _closes |= _bodyLeft > 0 || _timeouts.IsClosing || _service.IsClosing;
 
         // One write makes as few TLS records and system calls as possible.
-        ReadOnlyMemory<byte> first = response.Body[..Math.Min(response.Body.Length, Limits.KeptBufferBytesMax)];
+        int length = response.Body.Length;
+        ReadOnlyMemory<byte> first =
+            response.Body[..Math.Min(length, Limits.KeptBufferBytesMax - ResponseHead.BytesMax)];
         byte[] output = ArrayPool<byte>.Shared.Rent(ResponseHead.BytesMax + first.Length);
         int headLength = ResponseHead.Write(output, response, Id, _closes, Time);
         first.CopyTo(output.AsMemory(headLength));
         CancellationToken token = response.Status == StatusCodes.Status408RequestTimeout
             ? _timeouts.BeginIdle(ClientTimeouts.AllowedFor(0)) // the request's token is cancelled
-            : _timeouts.Begin(_timeouts.Now, AllowedFor(response.Body.Length, response.Body.Length));
+            : _timeouts.Begin(_timeouts.Now, AllowedFor(length, length), length);
         try
         {
             await _connection.Stream.WriteAsync(output.AsMemory(0, headLength + first.Length), token);
@@ -181,6 +187,7 @@ internal sealed class PlainConnection : PlainRequest, IDisposable
         _timeouts.Dispose();
         ArrayPool<byte>.Shared.Return(_input);
         _input = [];
+        _headMemory.Clear();
     }
 
     /// <summary>A long body holds memory, and so has a limit of its own.</summary>
@@ -214,6 +221,7 @@ internal sealed class PlainConnection : PlainRequest, IDisposable
         if (_input.Length > InputBytes)
         {
             MoveInput(InputBytes);
+            _headMemory.Clear();
         }
 
         return _connection.Stream.ReadAsync(_input, _timeouts.BeginIdle(_service.IdleTimeout));
@@ -238,7 +246,7 @@ internal sealed class PlainConnection : PlainRequest, IDisposable
             {
                 if (_unread.End == _input.Length)
                 {
-                    MoveInput(Math.Max(InputBytes, 2 * Unread.Length));
+                    GrowInput(Math.Max(InputBytes, 2 * Unread.Length));
                 }
 
                 int count = await _connection.Stream.ReadAsync(_input.AsMemory(_unread.End), token);
@@ -263,7 +271,8 @@ internal sealed class PlainConnection : PlainRequest, IDisposable
     private async ValueTask<int> ReceiveBodyAsync(Memory<byte> buffer, long begun, TimeSpan allowedMax)
     {
         TimeSpan allowed = AllowedFor(ContentLength - _bodyLeft, ContentLength);
-        CancellationToken token = _timeouts.Begin(begun, allowed < allowedMax ? allowed : allowedMax);
+        CancellationToken token = _timeouts.Begin(
+            begun, allowed < allowedMax ? allowed : allowedMax, ContentLength - _bodyLeft);
         try
         {
             return await _connection.Stream.ReadAsync(buffer, token) is > 0 and var count
@@ -305,6 +314,19 @@ internal sealed class PlainConnection : PlainRequest, IDisposable
 
         buffered.CopyTo(_input, 0);
         _unread = (0, buffered.Length);
+    }
+
+    /// <summary>Makes room for a long head, which is also kept as text.</summary>
+    /// <exception cref="IOException">There is no memory for it.</exception>
+    private void GrowInput(int bytes)
+    {
+        long more = (3L * bytes) - _headMemory.Bytes;
+        if (bytes > Limits.UncountedBytesMax && more > 0 && !_headMemory.TryTake(more))
+        {
+            throw new IOException("There is no memory for a long head.");
+        }
+
+        MoveInput(bytes);
     }
 
     /// <summary>Moves the unread bytes to the start of a new buffer.</summary>

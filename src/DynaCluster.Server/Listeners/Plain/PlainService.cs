@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using System.Net;
 using System.Runtime.CompilerServices;
 using DynaCluster.Model;
+using DynaCluster.Model.Flows;
 using DynaCluster.Router.Http;
 using DynaCluster.Server.Listeners.Loops;
 using DynaCluster.Telemetry.Metrics;
@@ -26,6 +27,8 @@ public sealed class PlainService(
 
     internal IReadOnlyList<IPNetwork> Proxies => proxies;
 
+    internal MemoryBudget Memory => endpoint.Memory;
+
     internal bool IsClosing => isClosing();
 
     /// <summary>The last step of the connection pipeline before Kestrel's HTTP/1.1.</summary>
@@ -33,12 +36,13 @@ public sealed class PlainService(
     {
         Counter<long> handovers = meter.Counter<long>(OperationMetricList.HttpHandovers);
         handovers.Add(0);
+        ConnectionTurnover handedOver = ConnectionTurnover.Of(ConnectionTurnover.KestrelConnectionBytes);
         return async connection =>
         {
             if (await ServePlainAsync((LoopConnection)connection))
             {
                 handovers.Add(1);
-                await kestrel(connection);
+                await handedOver.ServeAsync(connection, kestrel);
             }
         };
     }

@@ -57,7 +57,7 @@ public sealed class MemoryBudgetTests
     [Fact]
     public void Small_requests_have_an_end_too()
     {
-        _memory.Take(BytesMax + (BytesMax / MemoryBudget.SmallRequestMemoryShare));
+        _memory.Take(BytesMax + (2 * BytesMax / MemoryBudget.SmallRequestMemoryShare));
         Assert.Equal((false, true), (_memory.TryTake(1), _memory.IsUsedUp));
     }
 

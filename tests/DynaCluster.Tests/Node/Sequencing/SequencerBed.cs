@@ -4,6 +4,7 @@ using DynaCluster.Consensus;
 using DynaCluster.Expressions;
 using DynaCluster.Model;
 using DynaCluster.Model.Files;
+using DynaCluster.Model.Flows;
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Numbers;
 using DynaCluster.Model.Time;
@@ -57,6 +58,8 @@ internal sealed class SequencerBed : IDisposable
             Definitions = id => id == Definition.Id ? Definition : null,
             Backlog = Backlog,
             Deliveries = new(new(), static () => null),
+            Memory = Memory,
+            CountGroups = static () => 1,
             HasSafeguards = static () => true,
             Disk = new(new(1, FreeSpace.Unlimited, new(), TimeProvider.System), Log, Schemas),
             SchemaEffects =
@@ -127,6 +130,8 @@ internal sealed class SequencerBed : IDisposable
 
     /// <summary>What the table's global indexes have not got yet.</summary>
     public ChangeBacklog Backlog { get; } = new();
+
+    public MemoryBudget Memory { get; } = new(Limits.RequestMemoryBytesMin, TimeProvider.System);
 
     public GroupSequencer Sequencer { get; }
 

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using DynaCluster.Model.Flows;
+using DynaCluster.Protocol.Api;
 using DynaCluster.Router.Grpc;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Time.Testing;
@@ -42,13 +43,28 @@ public sealed class LargeCallsTests
         Assert.Equal(5, _received);
     }
 
-    private async Task<HttpContext> ServeAsync(int messageBytes)
+    [Fact]
+    public async Task A_message_whose_objects_would_not_fit_is_rejected_before_it_is_parsed()
+    {
+        HttpContext context = await ServeAsync(8_000_000, isFull: true);
+        Assert.Equal(
+            ("ValidationException", 0, 0), (context.Response.Headers["dyna-error"], _received, _memory.Taken));
+    }
+
+    /// <param name="isFull">Whether the message consists of empty actions.</param>
+    private async Task<HttpContext> ServeAsync(int messageBytes, bool isFull = false)
     {
         byte[] body = new byte[5 + messageBytes];
+        for (int at = 5; isFull && at < body.Length; at += 2)
+        {
+            body[at] = (TransactWriteItemsRequest.TransactItemsFieldNumber << 3) | 2;
+        }
+
         BinaryPrimitives.WriteUInt32BigEndian(body.AsSpan(1), (uint)messageBytes);
         DefaultHttpContext context = new();
         context.Request.Body = new MemoryStream(body);
-        await new LargeCalls(_memory).ServeAsync(context, async served =>
+        await new LargeCalls(
+            _memory, static _ => TransactWriteItemsRequest.Descriptor).ServeAsync(context, async served =>
         {
             _takenMeanwhile = _memory.Taken;
             using MemoryStream received = new();
