@@ -25,6 +25,10 @@ internal sealed class RangeRead
 {
     private const int ReadUnitBytes = 4096;
 
+    /// <summary>A page also ends after this many bytes of its filter and projection have been evaluated, which takes a
+    /// fraction of a second. Only those with thousands of entries reach it.</summary>
+    private const long EvaluatedPlanBytesMax = 256 * 1024 * 1024;
+
     /// <summary>Most item collections are small, and readahead applies to every file that a Query visits.</summary>
     private const int QueryReadaheadBytes = 64 * 1024;
 
@@ -254,6 +258,7 @@ internal sealed class RangeRead
     private void ReadRows(IStorageCursor cursor, bool isFirstPiece)
     {
         (bool isTable, long bytesMax) = (_request.Index == 0, BytesMax);
+        long planBytes = _request.Filter.Length + _request.Projection.Length;
         while (cursor.MoveNext())
         {
             MapView item = new(isTable ? ItemHeader.ItemOf(cursor.Value) : cursor.Value);
@@ -265,7 +270,7 @@ internal sealed class RangeRead
             ReadPool.NoteResultSize(_output.Length);
             Evaluate(item, isTable ? ItemHeader.Read(cursor.Value).Size : ItemSize.OfItem(item));
             if (_response.Scanned == _request.Limit || _response.ScannedBytes >= (ulong)bytesMax
-                || _fetchedBytes >= bytesMax)
+                || _fetchedBytes >= bytesMax || _response.Scanned * planBytes >= EvaluatedPlanBytesMax)
             {
                 _response.Stopped = true;
                 _response.LastKey = UnsafeByteOperations.UnsafeWrap(KeyOf(item));

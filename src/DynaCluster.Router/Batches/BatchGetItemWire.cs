@@ -97,7 +97,7 @@ internal static class BatchGetItemWire
     private static void ReadTables(ref RequestJson json, ItemWriter scratch, BatchGetInput input)
     {
         json.BeginObject();
-        while (json.NextMember())
+        while (json.NextPart(input.Tables.Count, isMember: true))
         {
             var table = new BatchGetTableInput(json.Name.ToArray());
             input.Tables.Add(table);
@@ -115,7 +115,7 @@ internal static class BatchGetItemWire
         {
             table.Given = true;
             json.BeginList();
-            while (json.NextElement())
+            while (json.NextPart(table.Keys.Count))
             {
                 int begin = json.Position;
                 EncodedMember key = default;

@@ -76,12 +76,12 @@ internal static class BatchWriteItemWire
     private static void ReadTables(ref RequestJson json, ItemWriter scratch, BatchWriteInput input)
     {
         json.BeginObject();
-        while (json.NextMember())
+        while (json.NextPart(input.Tables.Count, isMember: true))
         {
             var table = new BatchWriteTableInput(json.Name.ToArray(), []);
             input.Tables.Add(table);
             json.BeginList();
-            while (json.NextElement())
+            while (json.NextPart(table.Entries.Count))
             {
                 table.Entries.Add(ReadEntry(ref json, scratch));
             }

@@ -15,6 +15,9 @@ internal static class AttributeJson
 {
     private const int InitialBytes = 256;
 
+    /// <summary>The memory for each byte of an invalid value, as a JSON document and as messages.</summary>
+    private const int KeptFactor = 32;
+
     public static bool Reads(MessageDescriptor type) => type == AttributeValue.Descriptor;
 
     /// <summary>A value that DynamoDB does not take is kept as it was said: where it is used it is refused, in the
@@ -24,7 +27,12 @@ internal static class AttributeJson
     {
         Utf8JsonReader again = json.Reader;
         using ItemWriter writer = new(InitialBytes);
-        return ItemJsonReader.ReadValue(ref json.Reader, writer) is { } error
+        ApiError? error = ItemJsonReader.ReadValue(ref json.Reader, writer);
+        long bytes = error is null
+            ? MessageSizes.OfItems(writer.Written)
+            : KeptFactor * (json.Reader.BytesConsumed - again.BytesConsumed);
+        json.Demand(bytes);
+        return error is not null
             ? Keep(JsonElement.ParseValue(ref again), error)
             : ItemMessageWriter.Value(new AttributeView(writer.Written));
     }

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using DynaCluster.Model;
 using DynaCluster.Protocol.Api;
+using DynaCluster.Router.Messages;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 
@@ -61,7 +62,8 @@ public static class MessageJson
             {
                 IList list = (IList)member.Field.Accessor.GetValue(message);
                 list.Clear(); // if a member is repeated, the last one is used
-                for (json.BeginList(); json.NextElement();)
+                bool hasParts = member.Name is "Statements" or "TransactStatements";
+                for (json.BeginList(); hasParts ? json.NextPart(list.Count) : json.NextElement();)
                 {
                     list.Add(ReadValue(ref json, member, ref unsupported));
                 }
@@ -98,6 +100,7 @@ public static class MessageJson
                 IMessage structure = field.MessageType.Parser.ParseFrom(ByteString.Empty);
                 if (field.IsRepeated)
                 {
+                    json.Demand(MessageSizes.ElementBytes);
                     json.BeginElement(member.Shape);
                 }
                 else

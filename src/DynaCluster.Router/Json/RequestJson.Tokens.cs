@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 
 namespace DynaCluster.Router.Json;
@@ -8,6 +9,19 @@ namespace DynaCluster.Router.Json;
 /// <summary>The token-level helpers that the readers use.</summary>
 public ref partial struct RequestJson
 {
+    private void CountElement()
+    {
+        if (++_elements > Limits.RequestElementsMax)
+        {
+            throw new ApiException(ApiErrors.TooManyElements);
+        }
+
+        if (_elements % ElementsPerCharge == 0)
+        {
+            Demand(ElementsPerCharge * ElementBytes);
+        }
+    }
+
     private readonly void Expect(JsonTokenType type, string target)
     {
         if (Reader.TokenType != type)

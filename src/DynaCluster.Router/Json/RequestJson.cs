@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 
 namespace DynaCluster.Router.Json;
@@ -28,6 +29,10 @@ public ref partial struct RequestJson
     /// first.</summary>
     private const int DepthMax = 512;
 
+    /// <summary>What the operations make of one member or element, at most. It is charged in steps.</summary>
+    private const int ElementBytes = 256;
+    private const int ElementsPerCharge = 512;
+
 #pragma warning disable CA1051 // a mutable struct that readers of attribute values take by reference
     /// <summary>The reader itself, for readers of attribute values: on entry it stands on the value's first token, on
     /// return on its last.</summary>
@@ -35,11 +40,13 @@ public ref partial struct RequestJson
 #pragma warning restore CA1051
 
     private readonly ReadOnlyMemory<byte> _body;
+    private readonly RequestBody _request;
     private ReadOnlySpan<byte> _name;
+    private int _elements;
 
     public RequestJson(RequestBody body)
     {
-        _body = body.Memory;
+        (_request, _body) = (body, body.Memory);
         Reader = new Utf8JsonReader(_body.Span, new JsonReaderOptions { MaxDepth = DepthMax });
         Reader.Read();
     }
@@ -114,6 +121,7 @@ public ref partial struct RequestJson
                 return false;
             }
 
+            CountElement();
             _name = Reader.ValueIsEscaped ? Unescaped().Span : Reader.ValueSpan;
             Reader.Read();
         }
@@ -126,8 +134,30 @@ public ref partial struct RequestJson
     public bool NextElement()
     {
         Reader.Read();
+        CountElement();
         return Reader.TokenType != JsonTokenType.EndArray;
     }
+
+    /// <summary>Goes to the next part of a batch or a transaction, which is a member or an element. Parts beyond
+    /// <see cref="Limits.RequestPartsMax"/> are skipped, because the request is too long anyway.</summary>
+    /// <param name="count">The parts that the caller has read.</param>
+    public bool NextPart(int count, bool isMember = false)
+    {
+        if (count < Limits.RequestPartsMax)
+        {
+            return isMember ? NextMember() : NextElement();
+        }
+
+        while (Reader.Read() && Reader.TokenType is not (JsonTokenType.EndArray or JsonTokenType.EndObject))
+        {
+            Reader.Skip();
+        }
+
+        return false;
+    }
+
+    /// <inheritdoc cref="RequestBody.Demand"/>
+    public readonly void Demand(long bytes) => _request.Demand(bytes);
 
     /// <summary>Reads what stands behind the value: nothing but white space may.</summary>
     public void End() => Reader.Read();

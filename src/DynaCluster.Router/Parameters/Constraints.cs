@@ -15,6 +15,12 @@ public struct Constraints
     /// <summary>DynamoDB reports at most this many violations.</summary>
     private const int ViolationsMax = 10;
 
+    /// <summary>The violations among which those are chosen.</summary>
+    private const int CollectedMax = 1000;
+
+    /// <summary>A longer value is cut short in the message.</summary>
+    private const int ShownLengthMax = 64 * 1024;
+
     private static readonly SearchValues<char> s_nameCharacters =
         SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_.-");
 
@@ -52,8 +58,8 @@ public struct Constraints
     /// <param name="isAlone">Whether the current wording reports only this violation.</param>
     public void Violated(string? value, string member, string constraint, string? current = null, bool isAlone = false)
         => Add(new Violation(
-            member, Text(value is null ? " null" : HidesValues ? "" : $" '{value}'", member, constraint), current,
-            isAlone));
+            member, Text(value is null ? " null" : HidesValues ? "" : $" '{Shown(value)}'", member, constraint),
+            current, isAlone));
 
     /// <summary>Adds a violation for a member whose value DynamoDB omits from the message.</summary>
     public void ViolatedUnshown(string member, string constraint)
@@ -124,7 +130,18 @@ public struct Constraints
     private static string Text(string shown, string member, string constraint)
         => $"Value{shown} at '{member}' failed to satisfy constraint: {constraint}";
 
-    private void Add(Violation violation) => (_violations ??= []).Add(violation);
+    private static ReadOnlySpan<char> Shown(string value)
+        => value.Length <= ShownLengthMax
+            ? value
+            : value.AsSpan(0, ShownLengthMax - (char.IsLowSurrogate(value[ShownLengthMax]) ? 1 : 0));
+
+    private void Add(Violation violation)
+    {
+        if ((_violations ??= []).Count < CollectedMax)
+        {
+            _violations.Add(violation);
+        }
+    }
 
     private sealed record Violation(string Member, string Text, string? Current, bool IsAlone);
 }

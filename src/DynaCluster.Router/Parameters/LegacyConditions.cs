@@ -24,22 +24,25 @@ internal sealed class LegacyConditions
 
     private static readonly string[] s_words = [.. s_comparisons.Select(static one => one.Word)];
 
-    private readonly List<Entry> _entries = [];
+    /// <summary>By attribute. Of two with one name, the last one wins.</summary>
+    private readonly OrderedDictionary<string, Entry> _byName = [];
 
     private LegacyConditions(string member) => Member = member;
 
     /// <summary>Name of the request's member.</summary>
     public string Member { get; }
 
-    public int Count => _entries.Count;
+    public int Count => Entries.Count;
 
     /// <inheritdoc cref="LegacyMembers.LongestName"/>
-    public int LongestName => _entries.Max(static entry => entry.Name.Length);
+    public int LongestName => Entries.Max(static entry => entry.Name.Length);
 
     /// <inheritdoc cref="LegacyMembers.DepthError"/>
     public ApiError? DepthError
-        => _entries.Select(static entry => entry.FindFault())
+        => Entries.Select(static entry => entry.FindFault())
             .FirstOrDefault(static error => error is { IsOfDepth: true });
+
+    private OrderedDictionary<string, Entry>.ValueCollection Entries => _byName.Values;
 
     private bool IsExpected => Member == "Expected";
 
@@ -57,16 +60,15 @@ internal sealed class LegacyConditions
                 conditions.ReadMember(ref json, scratch, entry);
             }
 
-            conditions._entries.RemoveAll(other => other.Name.Span.SequenceEqual(entry.Name.Span)); // the last one wins
-            conditions._entries.Add(entry);
+            conditions._byName[entry.Attribute] = entry;
         }
 
-        return conditions._entries.Count == 0 ? null : conditions;
+        return conditions.Count == 0 ? null : conditions;
     }
 
     public void Constrain(ref Constraints constraints)
     {
-        foreach (Entry entry in _entries)
+        foreach (Entry entry in Entries)
         {
             string member = char.ToLowerInvariant(Member[0]) + Member[1..];
             string path = $"{member}.{entry.Attribute}.member.comparisonOperator";
@@ -85,7 +87,7 @@ internal sealed class LegacyConditions
         ItemWriter scratch, bool any, IReadOnlyList<KeyAttributeSchema> keys, List<string>? names)
     {
         Outcome<List<AttributeCondition>> conditions = Resolve(scratch);
-        names?.AddRange(_entries.Select(static entry => entry.Attribute));
+        names?.AddRange(Entries.Select(static entry => entry.Attribute));
         return conditions.Error is { } error ? error : LegacyPlans.QueryFilter(conditions.Value, any, keys);
     }
 
@@ -130,7 +132,7 @@ internal sealed class LegacyConditions
     private Outcome<List<AttributeCondition>> Resolve(ItemWriter scratch)
     {
         List<AttributeCondition> conditions = [];
-        foreach (Entry entry in _entries)
+        foreach (Entry entry in Entries)
         {
             if ((entry.FindFault() ?? (IsExpected ? entry.CheckExpected() : null)) is { } error)
             {

@@ -13,15 +13,16 @@ internal sealed class LegacyUpdates
     /// <summary>In the order in which DynamoDB's error message lists them.</summary>
     private static readonly string[] s_actions = ["ADD", "DELETE", "PUT"];
 
-    private readonly List<(byte[] Name, string? Action, LegacyValue? Value)> _entries = [];
+    /// <summary>By attribute. Of two with one name, the last one wins.</summary>
+    private readonly OrderedDictionary<string, (byte[] Name, string? Action, LegacyValue? Value)> _entries = [];
 
     /// <inheritdoc cref="LegacyMembers.DepthError"/>
     public ApiError? DepthError
-        => _entries.Select(static entry => entry.Value?.Error)
+        => _entries.Values.Select(static entry => entry.Value?.Error)
             .FirstOrDefault(static error => error is { IsOfDepth: true });
 
     /// <inheritdoc cref="LegacyMembers.LongestName"/>
-    public int LongestName => _entries.Max(static entry => entry.Name.Length);
+    public int LongestName => _entries.Values.Max(static entry => entry.Name.Length);
 
     /// <returns>Null if the map is empty.</returns>
     public static LegacyUpdates? Read(ref RequestJson json, ItemWriter scratch)
@@ -48,8 +49,7 @@ internal sealed class LegacyUpdates
                 }
             }
 
-            updates._entries.RemoveAll(other => other.Name.AsSpan().SequenceEqual(name)); // the last one wins
-            updates._entries.Add((name, action, value));
+            updates._entries[Encoding.UTF8.GetString(name)] = (name, action, value);
         }
 
         return updates._entries.Count == 0 ? null : updates;
@@ -57,7 +57,7 @@ internal sealed class LegacyUpdates
 
     public void Constrain(ref Constraints constraints)
     {
-        foreach ((byte[] name, string? action, _) in _entries)
+        foreach ((byte[] name, string? action, _) in _entries.Values)
         {
             constraints.OneOf(action, $"attributeUpdates.{Encoding.UTF8.GetString(name)}.member.action", s_actions);
         }
@@ -66,7 +66,7 @@ internal sealed class LegacyUpdates
     public Outcome<byte[]> Compile(ItemWriter scratch, TableSchema schema)
     {
         List<AttributeUpdate> updates = [];
-        foreach ((byte[] name, string? action, LegacyValue? value) in _entries)
+        foreach ((byte[] name, string? action, LegacyValue? value) in _entries.Values)
         {
             if (value?.Error is { } error)
             {

@@ -36,7 +36,7 @@ internal static class TransactGetItemsWire
             {
                 input.Given = true;
                 json.BeginList();
-                while (json.NextElement())
+                while (json.NextPart(input.Items.Count))
                 {
                     input.Items.Add(ReadItem(ref json, scratch));
                 }

@@ -20,7 +20,7 @@ internal static class TransactWriteItemsWire
             {
                 input.Given = true;
                 json.BeginList();
-                while (json.NextElement())
+                while (json.NextPart(input.Actions.Count))
                 {
                     input.Actions.Add(ReadAction(ref json, scratch));
                 }
