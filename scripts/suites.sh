@@ -147,7 +147,11 @@ suite_cluster_slow() { run_tests DynaCluster.Cluster.Tests -explicit only -trait
 suite_conformance() { run_tests DynaCluster.Conformance.Tests -explicit on "$@"; }
 
 suite_overload() {
-  run_tests DynaCluster.Cluster.Tests -explicit on -trait "Suite=overload$([ "${1:-}" != --short ] || echo -short)"
+  if [ "${1:-}" = --short ]; then
+    run_tests DynaCluster.Cluster.Tests -explicit on -trait Suite=overload-short
+  else
+    run_tests DynaCluster.Cluster.Tests -explicit on -trait Suite=overload
+  fi
 }
 
 suite_conformance_slow() { run_tests DynaCluster.Conformance.Tests -explicit only -trait- 'Suite=*' "$@"; }

@@ -12,7 +12,10 @@ public sealed class ClusterPartitionsTests : IAsyncLifetime
     private static readonly Guid s_cluster = new("00000000-0000-0000-0000-0000000000c2");
 
     private readonly CancellationTokenSource _late = new(TimeSpan.FromSeconds(20), TimeProvider.System);
-    private readonly NodeLinks _links = new(s_cluster, 1, TimeProvider.System, NullLogger.Instance);
+    private readonly NodeLinks _links = new(s_cluster, 1, TimeProvider.System, NullLogger.Instance)
+    {
+        HasLeaderAsync = static (_, _) => Task.FromResult(false),
+    };
     private readonly ScriptedGroups _other = new();
     private readonly ScriptedGroups _own = new();
     private int _atOther;

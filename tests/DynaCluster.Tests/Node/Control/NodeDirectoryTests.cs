@@ -10,7 +10,10 @@ namespace DynaCluster.Tests.Node.Control;
 /// <summary>Where nodes and replicas are, as node 2 sees it.</summary>
 public sealed class NodeDirectoryTests : IAsyncDisposable
 {
-    private readonly NodeLinks _links = new(ServedMember.Cluster, 1, TimeProvider.System, NullLogger.Instance);
+    private readonly NodeLinks _links = new(ServedMember.Cluster, 1, TimeProvider.System, NullLogger.Instance)
+    {
+        HasLeaderAsync = static (_, _) => Task.FromResult(false),
+    };
     private readonly PeerDirectory _peers;
     private readonly NodeDirectory _directory;
 

@@ -8,7 +8,7 @@ namespace DynaCluster.Tests.Router.Grpc;
 /// <summary>Global indexes at the gRPC door.</summary>
 public sealed class GlobalIndexMessagesTests
 {
-    private const ServerCallContext? None = null;
+    private static ServerCallContext None => BareCall.Create();
 
     private readonly ItemsService _items;
 
@@ -37,7 +37,7 @@ public sealed class GlobalIndexMessagesTests
         await CreateAsync("a");
         UpdateTableRequest request = Update(new GlobalSecondaryIndexUpdate { Create = Index("ind", "b") });
         request.AttributeDefinitions.Add(Definition('b'));
-        await _items.UpdateTable(request, None!); // it is not looked at
+        await _items.UpdateTable(request, None);
         GlobalIndexDescription described = await DescribeAsync();
         Assert.Equal(("CREATING", true), (described.IndexStatus, described.Backfilling));
     }
@@ -51,7 +51,7 @@ public sealed class GlobalIndexMessagesTests
             {
                 Delete = new DeleteGlobalSecondaryIndexAction { IndexName = "ind" },
             }),
-            None!); // it is not looked at
+            None);
         Assert.Equal("DELETING", (await DescribeAsync()).IndexStatus);
     }
 
@@ -68,7 +68,7 @@ public sealed class GlobalIndexMessagesTests
                     OnDemandThroughput = new OnDemandThroughput { MaxWriteRequestUnits = 9 },
                 },
             }),
-            None!); // it is not looked at
+            None);
         Assert.Equal(9, (await DescribeAsync()).OnDemandThroughput.MaxWriteRequestUnits);
     }
 
@@ -77,7 +77,7 @@ public sealed class GlobalIndexMessagesTests
     {
         await CreateAsync("a");
         RpcException refused = await Assert.ThrowsAsync<RpcException>(
-            () => _items.UpdateTable(Update(new GlobalSecondaryIndexUpdate()), None!)); // it is not looked at
+            () => _items.UpdateTable(Update(new GlobalSecondaryIndexUpdate()), None));
         Assert.Equal(StatusCode.InvalidArgument, refused.StatusCode);
     }
 
@@ -107,13 +107,13 @@ public sealed class GlobalIndexMessagesTests
         request.KeySchema.Add(Key('a', "HASH"));
         request.AttributeDefinitions.Add(defined.Select(Definition));
         request.GlobalSecondaryIndexes.Add(indexes);
-        await _items.CreateTable(request, None!); // it is not looked at
+        await _items.CreateTable(request, None);
     }
 
     private async Task<GlobalIndexDescription> DescribeAsync()
     {
         DescribeTableResponse answer = await _items.DescribeTable(
-            new DescribeTableRequest { TableName = "tab" }, None!); // it is not looked at
+            new DescribeTableRequest { TableName = "tab" }, None);
         return Assert.Single(answer.Table.GlobalSecondaryIndexes);
     }
 }

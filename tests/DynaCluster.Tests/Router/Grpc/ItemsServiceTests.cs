@@ -194,7 +194,7 @@ public sealed class ItemsServiceTests
             [new TablePartitionKey { TableName = "sorted", AttributeName = "pk" }], answer.Tables);
     }
 
-    private static ServerCallContext NoContext => null!; // these methods do not look at it
+    private static ServerCallContext NoContext => BareCall.Create();
 
     private static AttributeMap Map(params (string Name, AttributeValue Value)[] values)
     {

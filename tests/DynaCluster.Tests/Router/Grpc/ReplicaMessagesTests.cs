@@ -30,7 +30,7 @@ public sealed class ReplicaMessagesTests
         };
         await UpdateAsync(new ReplicaUpdate { Create = asked });
         DescribeTableResponse answer = await _items.DescribeTable(
-            new DescribeTableRequest { TableName = "tab" }, null!); // it is not looked at
+            new DescribeTableRequest { TableName = "tab" }, BareCall.Create());
         ReplicaDescription described = Assert.Single(answer.Table.Replicas);
         Assert.Equal(("CREATING", asked), (described.ReplicaStatus, described.Settings));
     }
@@ -72,13 +72,13 @@ public sealed class ReplicaMessagesTests
 
     private Task<UpdateTableResponse> UpdateAsync(ReplicaUpdate update)
         => _items.UpdateTable(
-            new UpdateTableRequest { TableName = "tab", ReplicaUpdates = { update } }, null!); // it is not looked at
+            new UpdateTableRequest { TableName = "tab", ReplicaUpdates = { update } }, BareCall.Create());
 
     private Task CreateAsync()
     {
         CreateTableRequest request = new() { TableName = "tab", BillingMode = "PAY_PER_REQUEST" };
         request.KeySchema.Add(new KeySchemaElement { AttributeName = "pk", KeyType = "HASH" });
         request.AttributeDefinitions.Add(new AttributeDefinition { AttributeName = "pk", AttributeType = "S" });
-        return _items.CreateTable(request, null!); // it is not looked at
+        return _items.CreateTable(request, BareCall.Create());
     }
 }

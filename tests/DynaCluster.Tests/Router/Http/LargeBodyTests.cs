@@ -54,7 +54,7 @@ public sealed class LargeBodyTests : IDisposable
     [Fact]
     public async Task What_was_read_is_refused_when_there_is_no_memory_for_it_and_gives_back_what_it_had()
     {
-        _host.Memory.Take(1);
+        _host.Memory.Take(BytesMax / 4); // a request that runs alone may exceed the budget
         _read.End(answerBytes: 2 * BytesMax);
         for (int i = 0; i < 3; i++)
         {
@@ -65,7 +65,7 @@ public sealed class LargeBodyTests : IDisposable
 
         _read.End(answerBytes: 500_000);
         Assert.Equal(500_002, (await _host.CallAsync("Read", Body(1_000))).Text.Length);
-        Assert.Equal(1, _host.Memory.Taken);
+        Assert.Equal(BytesMax / 4, _host.Memory.Taken);
     }
 
     [Theory]

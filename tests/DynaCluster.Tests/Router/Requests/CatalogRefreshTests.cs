@@ -68,7 +68,7 @@ public sealed class CatalogRefreshTests
         _host.Partitions.OnRefresh = Create;
         ItemsService door = new(_host.Context, OperationTable.Of(_host.Context));
         DescribeTableResponse found = await door.DescribeTable(
-            new DescribeTableRequest { TableName = "late" }, null!); // this operation does not look at the call
+            new DescribeTableRequest { TableName = "late" }, BareCall.Create());
         Assert.Equal("late", found.Table.TableName);
     }
 

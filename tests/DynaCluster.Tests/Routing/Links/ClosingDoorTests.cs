@@ -35,7 +35,10 @@ public sealed class ClosingDoorTests
         using TcpListener first = new(IPAddress.Loopback, 0);
         first.Start();
         IPEndPoint address = (IPEndPoint)first.LocalEndpoint;
-        await using NodeLinks links = new(Guid.Empty, own: 1, time, NullLogger.Instance);
+        await using NodeLinks links = new(Guid.Empty, own: 1, time, NullLogger.Instance)
+        {
+            HasLeaderAsync = static (_, _) => Task.FromResult(false),
+        };
         await links.SetAsync(new Dictionary<ulong, string> { [Other] = address.ToString() });
         Task<WriteResponse> write = links.Find(Other)!.AskAsync(new WriteRequest(), Token).AsTask(); // it was just set
 

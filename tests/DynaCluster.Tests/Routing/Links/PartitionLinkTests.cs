@@ -20,7 +20,10 @@ public sealed class PartitionLinkTests : IAsyncDisposable
 
     private readonly ScriptedGroups _groups = new();
     private readonly MemoryBudget _memory = new(MemoryBytes, TimeProvider.System);
-    private readonly NodeLinks _links = new(s_cluster, 1, TimeProvider.System, NullLogger.Instance);
+    private readonly NodeLinks _links = new(s_cluster, 1, TimeProvider.System, NullLogger.Instance)
+    {
+        HasLeaderAsync = static (_, _) => Task.FromResult(false),
+    };
     private readonly CancellationTokenSource _late = new(s_patience, TimeProvider.System);
     private ServedGroups? _served;
 

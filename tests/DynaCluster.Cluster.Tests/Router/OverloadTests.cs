@@ -3,10 +3,9 @@ using System.Net.Sockets;
 using System.Text;
 using DynaCluster.Processes;
 
-namespace DynaCluster.Cluster.Tests.Overload;
+namespace DynaCluster.Cluster.Tests.Router;
 
-/// <summary>No request ends a server with little memory, or makes it fail. The explicit tests without the trait are the
-/// short form.</summary>
+/// <summary>No request ends a server with little memory, or makes it fail.</summary>
 public sealed class OverloadTests
 {
     private const int Clients = 100;
@@ -23,13 +22,13 @@ public sealed class OverloadTests
     private static HostileRequest[] Generated
         => [.. ModelRequests.OfHttp(), .. ModelRequests.OfGrpc(), .. ModelRequests.OfForms()];
 
-    [Fact(Explicit = true)]
+    [Fact(Explicit = true), Trait("Suite", "overload-short")]
     public Task Long_lists_and_maps_from_many_clients_cause_no_fault() => SendGeneratedAsync(copies: 1);
 
     [Fact(Explicit = true), Trait("Suite", "overload")]
     public Task Each_long_list_and_map_from_every_client_causes_no_fault() => SendGeneratedAsync(Clients);
 
-    [Fact(Explicit = true)]
+    [Fact(Explicit = true), Trait("Suite", "overload-short")]
     public Task The_largest_requests_from_many_clients_cause_no_fault() => SendLargestAsync(copies: 5);
 
     [Fact(Explicit = true), Trait("Suite", "overload")]
@@ -42,7 +41,8 @@ public sealed class OverloadTests
         await using SmallServer server = await SmallServer.StartAsync(ModelRequests.Table);
         async Task<TimeSpan> MeasureAsync(HostileRequest request, int bytes)
         {
-            (byte[] body, TimeSpan before) = (request.Body(request.LengthFor(bytes)), ProcessMeter.Cpu(server.Process.Id));
+            (byte[] body, TimeSpan before) =
+                (request.Body(request.LengthFor(bytes)), ProcessMeter.Cpu(server.Process.Id));
             await server.SendAsync(request.Target, body);
             return ProcessMeter.Cpu(server.Process.Id) - before;
         }
@@ -62,7 +62,7 @@ public sealed class OverloadTests
         Assert.Empty(costly);
     }
 
-    [Theory(Explicit = true)]
+    [Theory(Explicit = true), Trait("Suite", "overload-short")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Clients_that_stop_reading_or_sending_keep_no_other_from_writing(bool sendsHeads)
@@ -75,7 +75,8 @@ public sealed class OverloadTests
                 + $"Content-Type: application/x-amz-json-1.0\r\nContent-Length: {item.Length}\r\n\r\n{item}", 5)));
         await using SmallServer server = await SmallServer.StartAsync(ModelRequests.Table);
         await server.SendAsync("DynamoDB_20120810.PutItem", Encoding.UTF8.GetBytes(
-            item.Replace("\"Key\":{", $"\"Item\":{{\"v\":{{\"S\":\"{new string('x', 60_000)}\"}},", StringComparison.Ordinal)));
+            item.Replace(
+                "\"Key\":{", $"\"Item\":{{\"v\":{{\"S\":\"{new string('x', 60_000)}\"}},", StringComparison.Ordinal)));
         List<Socket> deaf = [];
         for (int i = 0; i < 3000; i++)
         {
@@ -125,11 +126,11 @@ public sealed class OverloadTests
     {
         ConcurrentDictionary<string, int> faults = [];
         ParallelOptions clients = new() { MaxDegreeOfParallelism = Clients, CancellationToken = Token };
-        await Parallel.ForEachAsync(requests.SelectMany(one => Enumerable.Repeat(one, copies)), clients, async (one, _) =>
+        await Parallel.ForEachAsync(
+            requests.SelectMany(one => Enumerable.Repeat(one, copies)), clients, async (one, _) =>
         {
-            Assert.False(server.Process.HasExited, $"{one.Request}: {server.Process.Output}");
             string status = await server.SendAsync(one.Request.Target, one.Body);
-            if (s_faults.Contains(status))
+            if (s_faults.Contains(status) || status.StartsWith("broken", StringComparison.Ordinal))
             {
                 faults[$"{one.Request}: {status}"] = one.Body.Length;
             }
@@ -140,7 +141,7 @@ public sealed class OverloadTests
             }
         });
 
-        Assert.True(faults.IsEmpty, string.Join('\n', faults) + server.Process.Output);
+        Assert.True(faults.IsEmpty, $"{string.Join('\n', faults.Take(20))}\n{server.Process.Output}");
         await server.AssertIntactAsync();
     }
 }
