@@ -12,7 +12,8 @@ using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
-using Microsoft.Extensions.Options;using static DynaCluster.Server.Listeners.ConnectionTurnover;
+using Microsoft.Extensions.Options;
+using static DynaCluster.Server.Listeners.ConnectionTurnover;
 
 namespace DynaCluster.Server.Listeners;
 
