@@ -27,6 +27,10 @@ public sealed class MemoryBudget(long bytesMax, TimeProvider time)
     private readonly Lock _gate = new();
     private readonly LinkedList<Waiter> _line = new();
     private long _taken;
+
+    /// <summary>What a request that runs alone holds beyond the budget. It does not use up the others' margins.
+    /// </summary>
+    private long _excess;
     private long _returns;
     private MemoryBudget? _reserve;
 
@@ -36,7 +40,7 @@ public sealed class MemoryBudget(long bytesMax, TimeProvider time)
     public long BytesMax => bytesMax;
 
     /// <summary>There is no room for small requests either.</summary>
-    public bool IsUsedUp => Taken >= bytesMax + (2 * Margin);
+    public bool IsUsedUp => Taken - Volatile.Read(ref _excess) >= bytesMax + (2 * Margin);
 
     /// <summary>Whether large requests are waiting or being rejected.</summary>
     public bool IsContended => Taken >= bytesMax || _line.Count > 0;
@@ -69,9 +73,7 @@ public sealed class MemoryBudget(long bytesMax, TimeProvider time)
     {
         lock (_gate)
         {
-            bool fits = Fits(bytes, held, isAdmitted);
-            _taken += fits ? bytes : 0;
-            return fits;
+            return TryGrant(bytes, held, isAdmitted);
         }
     }
 
@@ -92,9 +94,8 @@ public sealed class MemoryBudget(long bytesMax, TimeProvider time)
         Waiter waiter;
         lock (_gate)
         {
-            if ((_line.Count == 0 || bytes <= SmallRequestMemoryBytes) && Fits(bytes))
+            if ((_line.Count == 0 || bytes <= SmallRequestMemoryBytes) && TryGrant(bytes))
             {
-                _taken += bytes;
                 return new(true);
             }
 
@@ -116,6 +117,7 @@ public sealed class MemoryBudget(long bytesMax, TimeProvider time)
         lock (_gate)
         {
             _taken -= bytes;
+            _excess = Math.Clamp(_taken - bytesMax, 0, _excess);
             _returns += isProgress ? 1 : 0;
             ServeLine();
         }
@@ -124,9 +126,8 @@ public sealed class MemoryBudget(long bytesMax, TimeProvider time)
     /// <summary>Under the lock; those that wait go on elsewhere.</summary>
     private void ServeLine()
     {
-        while (_line.First is { } first && Fits(first.Value.Bytes))
+        while (_line.First is { } first && TryGrant(first.Value.Bytes))
         {
-            _taken += first.Value.Bytes;
             _line.RemoveFirst();
             first.Value.SetResult();
         }
@@ -158,10 +159,20 @@ public sealed class MemoryBudget(long bytesMax, TimeProvider time)
     }
 
     // What small requests hold keeps no large one out.
-    private bool Fits(long bytes, long held = 0, bool isAdmitted = false)
+    private bool TryGrant(long bytes, long held = 0, bool isAdmitted = false)
     {
         long margin = held + bytes <= SmallRequestMemoryBytes ? 2 * Margin : isAdmitted ? Margin : 0;
-        return _taken - held <= Margin || _taken + bytes <= bytesMax + margin;
+        if (_taken - held <= Margin)
+        {
+            _excess = Math.Max(_excess, _taken + bytes - bytesMax);
+        }
+        else if (_taken - _excess + bytes > bytesMax + margin)
+        {
+            return false;
+        }
+
+        _taken += bytes;
+        return true;
     }
 
     private sealed class Waiter(long bytes) : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)

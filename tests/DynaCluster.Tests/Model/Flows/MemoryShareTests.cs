@@ -45,6 +45,19 @@ public sealed class MemoryShareTests
     }
 
     [Fact]
+    public void A_request_that_runs_alone_leaves_room_for_its_own_write_and_for_small_requests()
+    {
+        MemoryShare alone = new(_memory), write = new(_memory, isAdmitted: true), small = new(_memory);
+        alone.Demand(2 * BytesMax);
+        Assert.Equal((true, true, false), (write.TryTake(MiB), small.TryTake(MiB / 8), _memory.IsUsedUp));
+        Assert.False(new MemoryShare(_memory).TryTake(MiB));
+
+        alone.Clear();
+        _memory.Take(2 * BytesMax);
+        Assert.True(_memory.IsUsedUp);
+    }
+
+    [Fact]
     public void A_request_that_runs_alone_grows_beyond_the_budget_but_not_for_ever()
     {
         MemoryShare share = new(_memory);
