@@ -49,6 +49,6 @@ public sealed partial class ItemsService
                 .RunAsync(StreamMessages.Read(request), access, token);
             return done.Error ?? (StreamMessages.TryWrite(answer, done.Value, _context.Options.Region, access)
                 ? null
-                : ApiErrors.LargeBodies);
+                : access.LackOfMemory);
         });
 }

@@ -106,7 +106,7 @@ internal abstract class RangeReadOperation(string name, ItemContext context)
 
             if (!access.TryHold(outcome.Value.Page.Items.Span))
             {
-                return ApiErrors.LargeBodies;
+                return access.LackOfMemory;
             }
 
             if (page.Add(call, outcome.Value.Page) || outcome.Value.LastHash == ulong.MaxValue)

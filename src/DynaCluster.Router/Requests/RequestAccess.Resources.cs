@@ -23,6 +23,9 @@ public sealed partial class RequestAccess
 
     internal bool HasClientLeft { get; private set; }
 
+    /// <summary>Why <see cref="TryHold"/> has failed. The error is retryable only if a retry can succeed.</summary>
+    internal ApiError LackOfMemory { get => field ?? ApiErrors.LargeBodies; private set; }
+
     /// <summary>Takes memory for the items that the request is expected to read, and for its response.</summary>
     /// <returns>False if there is none.</returns>
     internal async ValueTask<bool> TryReserveAsync<TTarget>(long itemBytes, long returnedBytes, TTarget target)
@@ -50,7 +53,7 @@ public sealed partial class RequestAccess
     internal bool TryHold(ReadOnlySpan<byte> items, bool isOwed = false)
     {
         long bytes = BuildsMessages ? MessageSizes.OfItems(items) : items.Length;
-        if (Memory is null || Interlocked.Add(ref _itemRoom, -bytes) >= 0)
+        if (Memory is null || bytes == 0 || Interlocked.Add(ref _itemRoom, -bytes) >= 0)
         {
             return true;
         }
@@ -63,6 +66,11 @@ public sealed partial class RequestAccess
 
         bool isHeld = isOwed || Memory.TryTake(step);
         Interlocked.Add(ref _itemRoom, isHeld ? step : bytes);
+        if (!isHeld && Memory.Bytes + step > Memory.Budget.RequestBytesMax)
+        {
+            LackOfMemory = ApiErrors.RequestNeedsTooMuchMemory;
+        }
+
         return isHeld;
     }
 

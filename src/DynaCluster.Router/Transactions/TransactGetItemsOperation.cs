@@ -76,7 +76,7 @@ internal sealed class TransactGetItemsOperation(ItemContext context)
         _sizes.Note(call.Items[0].Table.Id, outcome.Value.Sum(static item => item.Item.Length) / call.Items.Length);
         if (!outcome.Value.All(item => access.TryHold(item.Item.Span)))
         {
-            return ApiErrors.LargeBodies;
+            return access.LackOfMemory;
         }
 
         List<TableUnits> units = [];

@@ -127,7 +127,7 @@ internal sealed class SearchVectorsOperation(ItemContext context)
 
         if (access.BuildsMessages && !found.Value.Items.All(near => access.TryHold(near.Item.Span)))
         {
-            return ApiErrors.LargeBodies;
+            return access.LackOfMemory;
         }
 
         long billed = Math.Max(Limits.VectorRequestBytesMin, call.Request.Vector.Length + found.Value.Size);
