@@ -164,7 +164,7 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
 
     protected override TransactResponse Failure(RequestError error) => new() { Error = error };
 
-    /// <summary>Stops as soon as the effects or the returned items are too large, before it builds more.</summary>
+    /// <summary>Stops as soon as the effects are too large, and returns no items beyond their limit.</summary>
     /// <returns>False if the write is postponed or rejected.</returns>
     private bool TryEvaluateActions(Evaluation evaluation)
     {
@@ -185,10 +185,9 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
                 return false;
             }
 
-            if (returned > Limits.TransactionBytesMax)
+            if (returned > Limits.TransactionBytesMax && action.Decision?.Error is { Item.IsEmpty: false } failure)
             {
-                Refuse(ApiErrors.TransactionReadsTooMuch);
-                return false;
+                failure.Item = ByteString.Empty;
             }
         }
 

@@ -60,6 +60,32 @@ public sealed class TransactionTests(Target target) : ConformanceTest(target)
         Assert.Null(await GetAsync(table, Key(Of(2, isSpread), N(2))));
     }
 
+    [Fact]
+    public async Task A_cancellation_has_every_reason_however_large_the_old_items_are()
+    {
+        string table = await CreateTableAsync("S", "N");
+        List<TransactWriteItem> checks = [];
+        for (int number = 0; number < 12; number++)
+        {
+            await PutAsync(table, new(Key("a", N(number))) { ["text"] = new(new string('x', 390_000)) });
+            checks.Add(new TransactWriteItem
+            {
+                ConditionCheck = new ConditionCheck
+                {
+                    TableName = table,
+                    Key = Key("a", N(number)),
+                    ConditionExpression = "attribute_exists(absent)",
+                    ReturnValuesOnConditionCheckFailure = ReturnValuesOnConditionCheckFailure.ALL_OLD,
+                },
+            });
+        }
+
+        TransactionCanceledException e =
+            await Assert.ThrowsAsync<TransactionCanceledException>(() => WriteAsync([.. checks]));
+        Assert.Equal(Enumerable.Repeat("ConditionalCheckFailed", 12), e.CancellationReasons.Select(one => one.Code));
+        Assert.Equal(390_000, e.CancellationReasons[0].Item["text"].S.Length);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
