@@ -208,6 +208,7 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
     {
         lock (_gate)
         {
+            EndExtension();
             RestoreTimeout();
             (_normalElectionTimeout, EngineFields.ElectionTimeout(this)) = (EngineFields.ElectionTimeout(this), 1);
         }
@@ -231,6 +232,7 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
     {
         lock (_gate)
         {
+            EndExtension();
             RestoreTimeout();
             Volatile.Write(ref _unextendedTimeout, EngineFields.ElectionTimeout(this));
             EngineFields.ElectionTimeout(this) += (int)parts.Rules.Pace.VotePatience.TotalMilliseconds;

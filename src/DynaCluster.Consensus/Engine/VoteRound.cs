@@ -22,12 +22,12 @@ internal sealed class VoteRound
     private readonly ElectionRound _round;
     private long _higherTerm;
 
-    private VoteRound(EngineParts parts, FrameKind kind, VoteRequest request)
+    private VoteRound(EngineParts parts, FrameKind kind, VoteRequest request, Membership members)
     {
         _parts = parts;
         _kind = kind;
         _request = request;
-        _count = new VoteCount(parts.Log.Members);
+        _count = new VoteCount(members);
         _round = parts.Rules.Pace.Begin(isPreVote: kind == FrameKind.PreVote);
     }
 
@@ -42,9 +42,10 @@ internal sealed class VoteRound
 
     public static VoteRound Begin(EngineParts parts, FrameKind kind, VoteRequest request, CancellationToken token)
     {
-        var round = new VoteRound(parts, kind, request);
+        Membership members = parts.Log.Members; // a voter that is counted but not asked would leave it undecided
+        var round = new VoteRound(parts, kind, request, members);
         round.Note(parts.Replica, isGranted: true);
-        round.Ended = Task.WhenAll(parts.Log.Members.Voters
+        round.Ended = Task.WhenAll(members.Voters
             .Where(v => v != parts.Replica)
             .Select(v => round.RequestVoteAsync(v, token)));
         return round;
