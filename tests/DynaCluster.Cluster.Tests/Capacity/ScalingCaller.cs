@@ -53,7 +53,7 @@ internal sealed class ScalingCaller(string endpoint, string resource, string kin
         using HttpRequestMessage request = new(HttpMethod.Post, endpoint) { Content = content };
         request.Headers.TryAddWithoutValidation(
             "Authorization",
-            "AWS4-HMAC-SHA256 Credential=any/20260101/us-east-1/application-autoscaling/aws4_request, "
+            "AWS4-HMAC-SHA256 Credential=any/20260101/local/application-autoscaling/aws4_request, "
             + "SignedHeaders=host, Signature=0");
         using HttpResponseMessage response = await _http.SendAsync(request, Token);
         return (response.StatusCode, await response.Content.ReadAsStringAsync(Token));

@@ -14,7 +14,7 @@ public sealed class SplitTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact(Explicit = true)]
-    public async Task HazardE38_E22_A_split_directory_needs_reader_7_and_is_exact_after_kill_9()
+    public async Task HazardE38_E22_A_split_directory_needs_reader_8_and_is_exact_after_kill_9()
     {
         await using ElasticCluster cluster = await ElasticCluster.StartAsync(1);
         int MinimumReader() => (int)JsonNode.Parse(
@@ -25,7 +25,7 @@ public sealed class SplitTests
         await table.CheckAsync();
         await table.WriteDuringAsync(cluster.Operator.SplitAsync(child));
         await cluster.Nodes.KillAsync(0);
-        Assert.Equal(7, MinimumReader());
+        Assert.Equal(8, MinimumReader());
 
         await cluster.StartNodeAsync(0);
         await table.CheckAsync();

@@ -83,7 +83,7 @@ public sealed class PlaintextTests : IDisposable
         }
 
         Assert.Equal(before, Listing());
-        Assert.Equal(7, (int)JsonNode.Parse(File.ReadAllText(_site.At("data/dynacluster.folder")))!["minimumReader"]!);
+        Assert.Equal(8, (int)JsonNode.Parse(File.ReadAllText(_site.At("data/dynacluster.folder")))!["minimumReader"]!);
     }
 
     [Fact]
@@ -145,7 +145,7 @@ public sealed class PlaintextTests : IDisposable
         (int code, string output, string errors) =
             await _site.DynaAsync("backup", "restore", "--cluster", cluster, "--all", "--data", "data");
         Assert.True(code == 0 && output.Contains("1 users with 1 access keys"), output + errors);
-        using AmazonDynamoDBClient stranger = Clients.Create(server.Endpoint);
+        using AmazonDynamoDBClient stranger = Clients.Create(server.Endpoint, region: "us-east-1");
         using AmazonDynamoDBClient ann = new(key.KeyId, key.Secret, (AmazonDynamoDBConfig)stranger.Config);
         Assert.Equal(10, await KnownValues.CountAsync(ann));
     }

@@ -8,12 +8,16 @@ namespace DynaCluster.Cluster.Tests.Fixtures;
 /// <summary>SDK clients that hide nothing: no retries, short time-outs.</summary>
 internal static class Clients
 {
-    public static AmazonDynamoDBClient Create(string endpoint, TimeSpan? timeout = null) => new(
+    /// <summary>No test connects a region of this name, so every server without access keys accepts it.</summary>
+    public const string AnyRegion = "local";
+
+    public static AmazonDynamoDBClient Create(
+        string endpoint, TimeSpan? timeout = null, string region = AnyRegion) => new(
         new BasicAWSCredentials("local", "local"),
         new AmazonDynamoDBConfig
         {
             ServiceURL = endpoint,
-            AuthenticationRegion = "us-east-1",
+            AuthenticationRegion = region,
             MaxErrorRetry = 0,
             Timeout = timeout ?? TimeSpan.FromSeconds(15),
         });

@@ -28,7 +28,7 @@ internal static class TrioClients
         new AmazonDynamoDBConfig
         {
             ServiceURL = nodes.Places[0].Door.ToString(),
-            AuthenticationRegion = "us-east-1",
+            AuthenticationRegion = Clients.AnyRegion,
             HttpClientFactory = new AnyNode([.. nodes.Places.Select(place => place.Door)], preferred),
         });
 

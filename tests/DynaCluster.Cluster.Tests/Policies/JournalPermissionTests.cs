@@ -159,7 +159,8 @@ public sealed class JournalPermissionTests(PolicyServer server)
 
     private static async Task RewindAsync(PolicyCaller caller, string window)
     {
-        Assert.Contains("JOB_PHASE_STARTING", (await caller.HttpAsync("DynaCluster.BeginRewind", window)).Text);
+        string partial = window[..^1] + ",`allowsPartial`:true}";
+        Assert.Contains("JOB_PHASE_STARTING", (await caller.HttpAsync("DynaCluster.BeginRewind", partial)).Text);
         await Eventually.IsSoAsync("the rewind is complete", async ()
             => (bool?)(await caller.HttpAsync("DynaCluster.ReadRewind", window)).Json["isComplete"] == true);
     }

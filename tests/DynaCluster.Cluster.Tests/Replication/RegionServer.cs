@@ -26,7 +26,7 @@ public sealed class RegionServer(string name, params string[] options) : IAsyncD
     {
         _server = await ServerProcess.StartAsync(
             _folder.Path, ["--region", name, "--groups", "4", "--disk-reserve", "0", .. options]);
-        _clients.Add(Client = Clients.Create(_server.Endpoint));
+        _clients.Add(Client = Clients.Create(_server.Endpoint, region: name));
     }
 
     /// <summary>kill -9.</summary>

@@ -34,7 +34,8 @@ public sealed class ForwardingTests
             new(eu.Name, "--roles", "router", "--join", await SeedAsync(euAdmin), "--route-by-region");
         await router.StartAsync();
 
-        await Clients.CreateTableAsync(router.Client, Table); // these clients sign for us-east-1
+        using AmazonDynamoDBClient client = Clients.Create(router.Endpoint, region: us.Name);
+        await Clients.CreateTableAsync(client, Table);
 
         Assert.Equal([Table], (await us.Client.ListTablesAsync(Token)).TableNames);
         Assert.Empty((await eu.Client.ListTablesAsync(Token)).TableNames);

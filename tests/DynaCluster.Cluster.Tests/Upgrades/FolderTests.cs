@@ -38,7 +38,7 @@ public sealed class FolderTests
         using TemporaryFolder folder = new();
         await ZipFile.ExtractToDirectoryAsync(archive, folder.Path, Token);
         await using ServerProcess server = await ServerProcess.StartAsync(folder.Path, ["--disk-reserve", "0"]);
-        using AmazonDynamoDBClient stranger = Clients.Create(server.Endpoint);
+        using AmazonDynamoDBClient stranger = Clients.Create(server.Endpoint, region: "us-east-1");
         using AmazonDynamoDBClient owner = new("EXAMPLE", "of-this-test-folder", (AmazonDynamoDBConfig)stranger.Config);
         await Assert.ThrowsAsync<AmazonDynamoDBException>(() => RegionPair.ReadAsync(stranger, "a"));
         Assert.Equal("kept", await RegionPair.ReadAsync(owner, "a"));
@@ -70,7 +70,7 @@ public sealed class FolderTests
         await File.WriteAllTextAsync(key, string.Concat(Enumerable.Repeat("04", 32)), Token);
         await using ServerProcess server = await ServerProcess.StartAsync(
             data, ["--disk-reserve", "0", "--auth", "on", "--master-key", "file:" + key]);
-        using AmazonDynamoDBClient stranger = Clients.Create(server.Endpoint);
+        using AmazonDynamoDBClient stranger = Clients.Create(server.Endpoint, region: "us-east-1");
         using AmazonDynamoDBClient owner = new("EXAMPLE", "of-this-test-folder", (AmazonDynamoDBConfig)stranger.Config);
         async Task<string[]> ReadAsync(string table) =>
             [.. (await owner.ScanAsync(table, ["v"], Token)).Items.Select(static item => item["v"].S).Order()];
