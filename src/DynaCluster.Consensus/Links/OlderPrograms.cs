@@ -1,11 +1,13 @@
 using DynaCluster.Protocol;
+using DynaCluster.Protocol.Channels;
 using Grpc.Core;
 
 namespace DynaCluster.Consensus.Links;
 
 /// <summary>
-/// Recognizes the programs that are older than <see cref="FeatureLevels.OldestVersion"/>. The level that a node
-/// announces cannot tell, because --hold-level lowers it.
+/// Recognizes the programs that are older than <see cref="FeatureLevels.OldestVersion"/>, which states no version: they
+/// accept a Raft stream without the header <see cref="PeerMethods.DirectLinkHeader"/>. The level that a node announces
+/// cannot tell, because --hold-level lowers it.
 /// </summary>
 public static class OlderPrograms
 {
@@ -14,9 +16,19 @@ public static class OlderPrograms
         + $"together with this one. Finish a rolling upgrade to {FeatureLevels.OldestVersion} first, or stop all nodes "
         + "and then start each with this version";
 
-    /// <summary>Every program that names its version has all features of the oldest supported one.</summary>
-    public static bool HasReported(NodeStatus status) => status.Version.Length == 0;
+    /// <summary>Opens a Raft stream as no node, so that it replaces none, and sends nothing on it.</summary>
+    /// <returns>Null if the node rejects the stream, as it does while it starts, and as later versions do.</returns>
+    /// <exception cref="RpcException">The node is unreachable.</exception>
+    public static async Task<bool?> ProbeAsync(CallInvoker node, Guid cluster, CancellationToken token)
+    {
+        Metadata headers = PeerMethods.HeadersOf(cluster, node: 0);
+        headers.Add(RunHeader.Name, "0");
+        using AsyncDuplexStreamingCall<FrameBatch, FrameBatch> call = node.AsyncDuplexStreamingCall(
+            PeerMethods.Exchange(null), null, new CallOptions(headers, cancellationToken: token));
+        Metadata response = await call.ResponseHeadersAsync;
+        return response.GetValue(PeerMethods.NodeHeader) is null ? null : HasAccepted(response);
+    }
 
-    /// <summary>Whether the headers of an accepted stream are those of a program without direct links.</summary>
+    /// <summary>Whether an older program has sent these headers of an accepted stream.</summary>
     internal static bool HasAccepted(Metadata response) => response.GetValue(PeerMethods.DirectLinkHeader) is null;
 }

@@ -63,7 +63,7 @@ public sealed class ClusterClient : IClusterPeer, IDisposable
         => CallAsync(_node.HelloAsync, new HelloRequest(), AnswerDuration, token);
 
     public Task<HelloResponse> IdentifyAsync(CancellationToken token) => CallAsync(
-        (request, options) => _node.HelloAsync(request, WithoutRun(options)),
+        (request, options) => _node.HelloAsync(request, options.WithHeaders([new(RunHeader.Name, "0")])),
         new HelloRequest(), Limits.MeetingDuration, token);
 
     /// <summary>A node calls only those that it has met, so an older program is never met.</summary>
@@ -95,14 +95,15 @@ public sealed class ClusterClient : IClusterPeer, IDisposable
     /// <returns>Whether the node's program is too old; null if the node does not tell in time.</returns>
     public async Task<bool?> ProbeProgramAsync(Guid cluster, CancellationToken token)
     {
+        using CancellationTokenSource late = new(AnswerDuration, _time);
+        using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(late.Token, token);
         try
         {
-            return OlderPrograms.HasReported(await CallAsync(
-                (request, options) => _node.StatusAsync(request, WithoutRun(options)),
-                new NodeStatusRequest { ClusterId = NameOf(cluster) }, AnswerDuration, token));
+            return await OlderPrograms.ProbeAsync(_channel.CreateCallInvoker(), cluster, ending.Token);
         }
-        catch (IOException)
+        catch (RpcException)
         {
+            token.ThrowIfCancellationRequested();
             return null;
         }
     }
@@ -189,9 +190,6 @@ public sealed class ClusterClient : IClusterPeer, IDisposable
     }
 
     public void Dispose() => _channel.Dispose();
-
-    /// <summary>Lets a call pass before the two processes have met.</summary>
-    private static CallOptions WithoutRun(CallOptions options) => options.WithHeaders([new(RunHeader.Name, "0")]);
 
     /// <summary>A node that has not joined a cluster yet returns a status code without a message.</summary>
     private static string ReasonOf(RpcException failure)

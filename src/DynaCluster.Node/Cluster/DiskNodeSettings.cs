@@ -63,7 +63,7 @@ public sealed record DiskNodeSettings
     public Protocol.DefaultProtection? DefaultProtection { get; init; }
 
     /// <summary>The version of the program.</summary>
-    public string Version { get; init; } = "unknown";
+    public string Version { get; init; } = "";
 
     /// <summary>The host name that other nodes use for this one; null to use the address that it listens on.</summary>
     public string? AdvertisedHost { get; init; }

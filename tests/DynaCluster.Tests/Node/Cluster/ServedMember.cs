@@ -35,7 +35,7 @@ internal sealed class ServedMember : IAsyncDisposable
 
     public List<ulong> Unreached { get; } = [];
 
-    public NodeStatus Status { get; set; } = new() { Version = "1" };
+    public NodeStatus Status { get; set; } = new();
 
     /// <summary>Called before its status is told.</summary>
     public Action OnStatus { get; set; } = static () => { };
