@@ -74,6 +74,7 @@ public sealed class NodeSliceTests : IDisposable
     {
         await using ClusterNode node = await StartAsync(reserve: 1L << 50);
         TableDefinition table = await MakeGlobalAsync(node);
+        await DeliverAsync(node, table, RegionsBed.Version("a", null, 40, OtherRegion)); // brings the schema
         RequestError error = (await DeliverAsync(node, table, RegionsBed.Version("a", 1, 50, OtherRegion))).Error;
         ReplicationResponse deleted = await DeliverAsync(node, table, RegionsBed.Version("a", null, 50, OtherRegion));
         Assert.Equal((RequestFate.Refused, RequestFate.Refused), (error.Fate, deleted.Error.Fate));
