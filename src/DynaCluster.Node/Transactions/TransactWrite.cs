@@ -164,11 +164,10 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
 
     protected override TransactResponse Failure(RequestError error) => new() { Error = error };
 
-    /// <summary>Stops as soon as the effects are too large, and returns no items beyond their limit.</summary>
+    /// <summary>Stops as soon as the effects are too large, before it builds more.</summary>
     /// <returns>False if the write is postponed or rejected.</returns>
     private bool TryEvaluateActions(Evaluation evaluation)
     {
-        long returned = 0;
         foreach (ItemWrite action in _actions)
         {
             evaluation.SwitchTable(action.Table, SchemaOf(action.Table.Table));
@@ -178,16 +177,10 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
                 return false;
             }
 
-            returned += action.Decision?.Error?.Item.Length ?? 0;
             if (evaluation.StagedBytes - evaluation.JournalBytes > evaluation.Sizes.TransactionBytes)
             {
                 Refuse(ApiErrors.TransactionEffectsTooLarge);
                 return false;
-            }
-
-            if (returned > Limits.TransactionBytesMax && action.Decision?.Error is { Item.IsEmpty: false } failure)
-            {
-                failure.Item = ByteString.Empty;
             }
         }
 

@@ -83,7 +83,7 @@ public sealed class TransactionTests(Target target) : ConformanceTest(target)
         TransactionCanceledException e =
             await Assert.ThrowsAsync<TransactionCanceledException>(() => WriteAsync([.. checks]));
         Assert.Equal(Enumerable.Repeat("ConditionalCheckFailed", 12), e.CancellationReasons.Select(one => one.Code));
-        Assert.Equal(390_000, e.CancellationReasons[0].Item["text"].S.Length);
+        Assert.All(e.CancellationReasons, one => Assert.Equal(390_000, one.Item["text"].S.Length));
     }
 
     [Theory]
