@@ -26,6 +26,9 @@ internal sealed class ConnectionTurnover(int most, TimeProvider time)
 
     public int Most => most;
 
+    /// <summary>Rejects new connections at the limit instead, for clients that hang on a closed one.</summary>
+    public bool KeepsOldest { get; set; }
+
     /// <summary>With the connections that have not closed yet. Further ones are rejected.</summary>
     public int ServedMax { get; private init; } = int.MaxValue;
 
@@ -42,7 +45,7 @@ internal sealed class ConnectionTurnover(int most, TimeProvider time)
         LinkedListNode<(ConnectionContext, long)> own;
         lock (_gate)
         {
-            if (_served >= ServedMax)
+            if (_served >= (KeepsOldest ? most : ServedMax))
             {
                 return;
             }

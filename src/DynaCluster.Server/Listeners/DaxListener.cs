@@ -50,7 +50,9 @@ public sealed class DaxListener(ServerOptions options, ClusterNode node) : IAsyn
         WebApplicationBuilder builder = HttpHost.CreateBuilder(
             port.EndPoint, logging, tls, extend: listen => listen.Use(_ => one => ServeAsync(endpoint, one)));
         port.GiveTo(builder);
-        await HttpHost.StartAsync(_host = builder.Build(), port.EndPoint, OptionTable.DaxPort.Name);
+        _host = builder.Build();
+        _host.Services.GetRequiredService<ConnectionTurnover>().KeepsOldest = true; // hazard D20
+        await HttpHost.StartAsync(_host, port.EndPoint, OptionTable.DaxPort.Name);
         node.Dax.OwnAddress = address.ToString();
         return $"{(tls is null ? "dax" : "daxs")}://{address}";
     }
